@@ -78,6 +78,15 @@ func (f *Filter) isBrief() bool {
 	return f.engine != engineGo && !f.shares && f.mostSpent.Load() <= briefFuel
 }
 
+// noteSpent records the fuel that a call has used. Of calls that end at the same time, the longest counts.
+func (f *Filter) noteSpent(fuel int64) {
+	for most := f.mostSpent.Load(); fuel > most; most = f.mostSpent.Load() {
+		if f.mostSpent.CompareAndSwap(most, fuel) {
+			return
+		}
+	}
+}
+
 // At returns the name and the current version, not the canary, at a place.
 func (c *Chain) At(place int) (name string, filter *Filter) {
 	p := &c.places[place]

@@ -41,6 +41,12 @@ func Restore(h *Host, place int) {
 	h.chain.Load().places[place].current.filter.instances[0].instance.restore()
 }
 
+// NoteSpent records that a call of a filter has used some fuel.
+func NoteSpent(f *Filter, fuel int64) { f.noteSpent(fuel) }
+
+// MostSpent returns the most fuel that a call of a filter has used.
+func MostSpent(f *Filter) int64 { return f.mostSpent.Load() }
+
 // EachSlot calls do with every slot, one after the other.
 func EachSlot(h *Host, do func(*Slot)) {
 	for i := range h.slots {

@@ -163,6 +163,27 @@ func TestAttacks(t *testing.T) {
 	}
 }
 
+// TestLongestCallCounts: a short call that ends at the same time as a long one does not hide it.
+func TestLongestCallCounts(t *testing.T) {
+	t.Parallel()
+	const calls, gap = 200_000, 1 << 20
+	var f wasm.Filter
+	var stop atomic.Bool
+	var short sync.WaitGroup
+	defer short.Wait()
+	defer stop.Store(true)
+	short.Go(func() {
+		for !stop.Load() {
+			wasm.NoteSpent(&f, wasm.MostSpent(&f)+1)
+		}
+	})
+	for long := int64(gap); long <= calls*gap; long += gap {
+		if wasm.NoteSpent(&f, long); wasm.MostSpent(&f) < long {
+			t.Fatalf("after a call that used %d, the most is %d", long, wasm.MostSpent(&f))
+		}
+	}
+}
+
 // TestBudgetHostile: no module of the corpus that must be refused, or that misbehaves on
 // every visit or at start, is activated or disturbs the active filters.
 func TestBudgetHostile(t *testing.T) {

@@ -108,9 +108,7 @@ func (s *Slot) ask(v *version, params []byte) (abi.Verdict, *instance, error) {
 		s.dirty, s.dirtyBytes = append(s.dirty, in), s.dirtyBytes+int(f.size)
 	}
 	verdict, err := in.decide(s.host.ctx, &s.Visit, params, s)
-	if spent := in.spent(); spent > f.mostSpent.Load() {
-		f.mostSpent.Store(spent) // of two at the same time, either may win
-	}
+	f.noteSpent(in.spent())
 	return verdict, in, err
 }
 
