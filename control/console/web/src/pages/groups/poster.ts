@@ -90,8 +90,12 @@ export async function drawPoster(code: Named, address: string, poster: Poster, b
 	write(poster.name, 15, 32, 20, ink, 180);
 	write(branch, 15, 46, 10, poster.color, 180);
 	on.drawImage(await createImageBitmap(data as unknown as Blob), 12.3, below + 11.3, 94.4, 94.4); // 89 mm, in white
-	write(poster.lines, 118, below + 26, 14, ink, 77, 21);
-	write(poster.scan, 118, below + 89, 7, poster.color, 77, 11);
+	if (poster.lines.trim()) {
+		write(poster.lines, 118, below + 26, 14, ink, 77, 21);
+		write(poster.scan, 118, below + 89, 7, poster.color, 77, 11);
+	} else { // how to join takes their place, level with the middle of the code
+		write(poster.scan, 118, below + 63 - 10.5 * Math.min(2, poster.scan.trim().split('\n').length - 1), 14, poster.color, 77, 21);
+	}
 	on.fillStyle = ink;
 	if (poster.foot || !branch) {
 		on.fillRect(15, below + 117, 180, 0.25);

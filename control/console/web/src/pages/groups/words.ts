@@ -244,7 +244,7 @@ export const groupWords = words({
 export const posterWords = words({
 	en: {
 		title: 'Poster', branch: 'Branch', all: 'All branches (visitors choose)', size: 'Size', sizes: { a4: 'A4', a3: 'A3', a5: 'A5', phone: 'Phone screen' } as Record<string, string>,
-		name: 'Name', text: 'Three short lines', textHow: 'List what members get, one benefit per line.', lines: 'Coupons on Monday\nLive show on Wednesday\nSale on Friday', how: 'How to join', scan: 'Scan to join\nthe group', invited: 'Scan to find out\nhow to join', open: 'Scan to see more',
+		name: 'Name', text: 'Three short lines', textHow: 'List what members get, one benefit per line.', lines: 'Coupons on Monday\nLive show on Wednesday\nSale on Friday', how: 'How to join', scan: 'Scan to join\nthe group', invited: 'Scan to find out\nhow to join', open: 'Scan to\nsee more',
 		foot: 'Address of your shop', color: 'Colour', picture: 'Picture', each: (n: number) => `PDF for all ${n} branches`,
 	},
 	zh: {
