@@ -116,6 +116,10 @@ func manyLinks(t *testing.T, s *system, p *page) {
 	p.press("Create 8 links|创建 8 条短链")
 	p.sees("8 links created|已创建 8 条短链")
 	p.await("the heading in view", `scrollY === 0`)
+	p.holds("new-many-made-" + p.name)
+	p.value(`(URL.createObjectURL = (file) => (file.text().then((text) => (window.saved = text)), 'data:,'))`)
+	p.press("QR codes as pictures (ZIP)|二维码图片（ZIP）")
+	p.await("a code for each channel", `['station', 'radio'].every((name) => new RegExp(name + '-\\w+\\.png').test(window.saved))`)
 	links, _ := s.ask("GET", "/v1/links?limit=1", "")["links"].([]any)
 	if title, _ := links[0].(map[string]any)["title"].(string); title != "radio" && title != "magazine" {
 		t.Errorf("the last link has the title %q", title)

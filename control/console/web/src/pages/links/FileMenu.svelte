@@ -1,12 +1,7 @@
-<script module lang="ts">
-	/** What can be made of links. */
-	const files = ['workbook', 'table', 'sheets', 'codes'] as const;
-	export type File = (typeof files)[number];
-</script>
-
 <script lang="ts">
 	import Icon from '../../parts/Icon.svelte';
 	import Menu from '../../parts/Menu.svelte';
+	import { files, type File } from './file';
 	import { linksWords as w } from './words';
 
 	/** Files about links to download. */
@@ -15,5 +10,5 @@
 
 <Menu label={w().files} {side}>
 	{#snippet face()}{w().files}<Icon name="down" size={16} />{/snippet}
-	{#each files as file (file)}<button type="button" onclick={() => void onfile(file)}>{w().file[file]}</button>{/each}
+	{#each Object.keys(files) as File[] as file (file)}<button type="button" onclick={() => void onfile(file)}>{w().file[file]}</button>{/each}
 </Menu>

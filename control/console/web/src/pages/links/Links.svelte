@@ -4,8 +4,6 @@
 	import type { Link } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
 	import { copy } from '../../app/clipboard';
-	import { download } from '../../app/download.svelte';
-	import { network } from '../../app/network.svelte';
 	import { route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
@@ -20,7 +18,8 @@
 	import { quote } from '../../text/quote';
 	import type { Target, Verb } from './change';
 	import ChangeDialog from './ChangeDialog.svelte';
-	import FileMenu, { type File } from './FileMenu.svelte';
+	import { saveFile, type File } from './file';
+	import FileMenu from './FileMenu.svelte';
 	import Filters from './Filters.svelte';
 	import { restoreList, countAll, filterOf, rememberList, List, optionsOf, orders, type Order } from './list.svelte';
 	import OrderMenu from './OrderMenu.svelte';
@@ -124,22 +123,8 @@
 		}
 	}
 
-	/** The most codes in a file. */
-	const maxCodes = 240;
-
 	/** Makes a file of the selected links, or of all that are listed. */
-	async function make(file: File) {
-		try {
-			const files = await network.load(() => import('./many'));
-			const tabular = file === 'table' || file === 'workbook';
-			const links = all || !selected.size ? await files.matching(filter, tabular ? 20_000 : maxCodes) : [...selected.values()];
-			toasts.show(w().making);
-			const data = await files[file](tabular ? links : links.slice(0, maxCodes));
-			download(data, { workbook: 'links.xlsx', table: 'links.csv', sheets: 'qr-codes.pdf', codes: 'qr-codes.zip' }[file]);
-		} catch (error) {
-			toasts.show(common().failed(errorMessage(error)));
-		}
-	}
+	const make = (file: File) => saveFile(file, all || !selected.size ? filter : [...selected.values()]);
 
 	function keys(event: KeyboardEvent) {
 		if (event.key === 'Escape' && !verb && (selected.size || all || picking)) {

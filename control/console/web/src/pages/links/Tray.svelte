@@ -2,7 +2,8 @@
 	import Button from '../../parts/Button.svelte';
 	import Shortcut from '../../parts/Shortcut.svelte';
 	import type { Verb } from './change';
-	import FileMenu, { type File } from './FileMenu.svelte';
+	import type { File } from './file';
+	import FileMenu from './FileMenu.svelte';
 	import { linksWords as w } from './words';
 
 	/** Actions for the selection. It floats at the bottom, so that the layout does not shift. */

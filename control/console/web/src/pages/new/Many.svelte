@@ -13,6 +13,8 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, listed, sentences } from '../../text/format';
+	import { saveFile } from '../links/file';
+	import { linksWords } from '../links/words';
 	import { flaw, type Row } from './address';
 	import type { Form } from './form.svelte';
 	import { manyWords as w } from './manyWords';
@@ -119,6 +121,7 @@
 		<div class="made">
 			{#if left.length}<p class="soft">{w().made(made.length)}</p>{/if}
 			<CopyButton text={made.map((l) => l.short_url).join('\n')} name={w().copyAll} kind={left.length ? 'tool' : 'main'} />
+			{#each ['sheets', 'codes'] as const as file (file)}<Button icon="download" onclick={() => saveFile(file, made)}>{linksWords().file[file]}</Button>{/each}
 			{#if !left.length}<Button onclick={onend}>{w().another}</Button>{/if}
 		</div>
 		<ul>
