@@ -15,6 +15,7 @@
 	import Tabs from '../../parts/Tabs.svelte';
 	import { day, escapeControls, listed, number, percent, sentences } from '../../text/format';
 	import { called, titled } from './ids';
+	import { recallInvitation } from './invitation';
 	import { all } from './list';
 	import Names from './Names.svelte';
 	import { customersWords as w, type Tier } from './words';
@@ -40,7 +41,7 @@
 		domain ||= tiers?.domain ?? '';
 		if (domain && route.query.has('invite')) { // back from making a group for it
 			route.set({ invite: '' });
-			open('links', 'key');
+			invite(recallInvitation().tier);
 		}
 		if (tiers?.customers && session.me && !session.me.has_customers) {
 			session.me = { ...session.me, has_customers: true };
@@ -53,7 +54,12 @@
 		download(csv([w().headers, ...rows]), `${name}.csv`);
 	}
 	let person: Schemas['CustomerBody'] | undefined = $state.raw();
-	const open = (which: typeof dialog, of?: Tier, whom?: typeof person) => ([dialog, tier, person] = [which, of, whom]);
+	let invites = $state(false);
+	const open = (which: typeof dialog, of?: Tier, whom?: typeof person) => ([dialog, tier, person, invites] = [which, of, whom, false]);
+	function invite(of: Tier) {
+		open('links', of);
+		invites = true;
+	}
 	let dropped: File | undefined = $state.raw();
 	/** Takes a table that is dropped anywhere on the page, which browsers would open instead. */
 	function drop(event: DragEvent) {
@@ -100,7 +106,8 @@
 				<p class="second">{w().todo[t.tier]}</p>
 				{#if t.customers}
 					<div class="ways">
-						{#if t.tier === 'potential'}<Button href="/groups/week">{w().verbs[t.tier]?.(0)}</Button>{:else}<Button kind={t.tier === 'key' ? 'main' : 'tool'} onclick={() => open('links', t.tier)}>{w().verbs[t.tier]?.(t.customers)}</Button>{/if}
+						{#if t.tier === 'potential'}<Button href="/groups/week">{w().verbs[t.tier]?.(0)}</Button>{:else}<Button kind={t.tier === 'key' ? 'main' : 'tool'} onclick={() => (t.tier === 'key' ? invite(t.tier) : open('links', t.tier))}>{w().verbs[t.tier]?.(t.customers)}</Button>{/if}
+						{#if t.tier === 'high'}<Button kind="bare" onclick={() => invite(t.tier)}>{w().invite}</Button>{/if}
 						<Button kind="bare" onclick={() => save(w().names[t.tier] ?? '', { tier: t.tier })}>{w().list}</Button>
 					</div>
 				{/if}
@@ -119,7 +126,7 @@
 {#if dialog === 'import'}
 	<Lazy within load={() => import('./Import.svelte')} {domain} file={dropped} done={close} />
 {:else if dialog === 'links'}
-	<Lazy within load={() => import('./Links.svelte')} {domain} {tier} {person} currency={tiers?.currency ?? ''} done={() => (dialog = undefined)} />
+	<Lazy within load={() => import('./Links.svelte')} {domain} {tier} {invites} {person} currency={tiers?.currency ?? ''} done={() => (dialog = undefined)} />
 {:else if dialog === 'settings' && tiers}
 	<Lazy within load={() => import('./Limits.svelte')} {domain} limits={tiers.limits} done={close} />
 {/if}

@@ -4,7 +4,6 @@
 	import { errorMessage } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { download } from '../../app/download.svelte';
-	import { keep, recall } from '../../app/draft';
 	import { csv } from '../../app/files';
 	import { session } from '../../app/session.svelte';
 	import Button from '../../parts/Button.svelte';
@@ -21,6 +20,7 @@
 	import { money } from '../results/money';
 	import { postOf } from '../week/week';
 	import { called, idsOf, titled, usual } from './ids';
+	import { keepInvitation, recallInvitation } from './invitation';
 	import { all } from './list';
 	import Names from './Names.svelte';
 	import { guess } from './orders';
@@ -30,10 +30,17 @@
 	import { customersWords as w, type Tier } from './words';
 
 	/** Links that say who comes: for all customers of a tier, for those in a table, or for one, of whom it tells more. */
-	let { domain, tier, person, currency = '', done }: { domain: string; tier?: Tier | undefined; person?: Schemas['CustomerBody'] | undefined; currency?: string; done: () => void } = $props();
+	interface Props {
+		domain: string;
+		tier?: Tier | undefined;
+		/** The links are meant to be invitations to a group. */
+		invites?: boolean;
+		person?: Schemas['CustomerBody'] | undefined;
+		currency?: string;
+		done: () => void;
+	}
+	let { domain, tier, invites = false, person, currency = '', done }: Props = $props();
 
-	/** The text, while a group is made for it. */
-	const draft = untrack(() => `invitation-${tier}`);
 	/** A short link or live code that customers can get their own links to. */
 	type Target = { slug: string; title: string; group?: boolean; pass?: boolean; waits?: boolean; ready?: boolean };
 	let targets: Target[] | undefined = $state.raw();
@@ -43,8 +50,9 @@
 	let reading = $state({ ...usual(), own: untrack(() => !!person) });
 	let table: string[][] = $state.raw([]);
 	let column = $state(0);
-	let text = $state(untrack(() => (tier ? recall(draft, { text: w().greetings[tier] ?? '' }).text : '')));
-	keep(draft, undefined);
+	/** What was typed instead of the suggested message. */
+	let edited = $state(untrack(() => (invites ? recallInvitation().text : undefined)));
+	keepInvitation(undefined);
 	let brought = $state(false);
 	let made = $state('');
 	/** The first customers of the tier with their links, to write to one by one. */
@@ -53,6 +61,7 @@
 	const slug = $derived(chosen || typed.trim().replace(/^.*\//, ''));
 	const link = $derived(`${domain}/${slug}`);
 	const target = $derived(targets?.find((t) => t.slug === slug));
+	const text = $derived(edited ?? (tier && (target ? target.pass : invites) ? w().invitation : w().greetings[tier ?? '']) ?? '');
 	/** Its destination does not get the click's id yet, which orders of friends are known by. */
 	const lacksID = $derived(target && !target.group && !target.ready && session.may('update-link'));
 
@@ -62,8 +71,8 @@
 		const own = (latest.data?.links ?? []).filter((l) => !l.tags?.some((tag) => tag.startsWith('partner:'))); // partners would be paid for the shop's customers
 		const others = own.filter((l) => !l.live && ['live', 'soon'].includes(condition(l).kind)).map((l): Target => ({ slug: l.slug, title: l.title, ready: !!l.click_parameter }));
 		const invite = groups.filter((g) => g.pass);
-		targets = tier === 'key' ? [...invite, ...others, ...groups.filter((g) => !g.pass)] : [...others, ...groups];
-		chosen = (tier === 'key' ? invite : targets)[0]?.slug ?? '';
+		targets = invites ? [...invite, ...others, ...groups.filter((g) => !g.pass)] : [...others, ...groups];
+		chosen = (invites ? invite : targets)[0]?.slug ?? '';
 	});
 
 	const most = 50;
@@ -135,14 +144,14 @@
 	<p class="soft">{tier ? w().messagesHelp : w().linksHelp}</p>
 	{#if tier}<Names of={people.map((c) => c.customer)} />{/if}
 	{#if targets}
-		{#if tier === 'key' && !targets.some((t) => t.pass)}<Note title={w().noGroup}><a href="/groups?new&kind=vip&invite" onclick={() => keep(draft, { text })}>{w().makeGroup}</a></Note>{/if}
+		{#if tier && invites && !targets.some((t) => t.pass)}<Note title={w().noGroup}><a href="/groups?new&kind=vip&invite" onclick={() => keepInvitation({ tier, text: edited })}>{w().makeGroup}</a></Note>{/if}
 		<Choice label={w().to} options={[...targets.map((t): [string, string] => [t.slug, t.title ? `${t.title} (${t.slug})` : t.slug]), ['', w().other]]} bind:value={chosen} />
 		{#if !chosen}<Field label={w().ending} before="{domain}/" bind:value={typed} required />{/if}
 		{#if target?.waits}<Note title={w().waits}><a href="/groups">{w().upload}</a></Note>{/if}
 		{#if target?.group}<p class="second soft">{target.pass ? w().passes : w().open}</p>{/if}
 		{#if lacksID}<label><input type="checkbox" bind:checked={brought} onchange={credit} /> {w().friends}</label>{/if}
 	{:else}<Loading />{/if}
-	{#if tier}<Field label={w().message} lines bind:value={text} help={w().messageHow} maxlength={500} />{/if}
+	{#if tier}<Field label={w().message} lines bind:value={() => text, (typed) => (edited = typed)} help={w().messageHow} maxlength={500} />{/if}
 	{#each people as c (c.customer)}<div class="person"><span class="clip">{escapeControls(titled(c.customer))}</span><CopyButton text={message(c.url)} stays /></div>{/each}
 	{#if people.length === most}<p class="second soft">{w().rest}</p>{/if}
 	{#if !tier && !person}
