@@ -148,6 +148,11 @@ func customers(t *testing.T, s *system, p *page) {
 	p.goTo("/customers?invite") // as the page says once the group has its code
 	p.await("the invitation as it was", `document.querySelector('dialog[open] textarea')?.value.startsWith('老客专享')`)
 	p.press("关闭")
+	p.press("邀请进 VIP 群") // the next tier
+	p.await("invitations for the next tier", `document.querySelector('dialog[open] select')?.value === 'vip' && document.querySelector('dialog[open] textarea').value.includes('老客小群') && document.querySelectorAll('dialog[open] .person').length === 4`)
+	p.choose("链接打开哪里", "hi")
+	p.await("a message that fits the link", `document.querySelector('dialog[open] textarea').value.includes('可能喜欢')`)
+	p.press("关闭")
 	p.press("给这 4 位写推荐")
 	p.sees("现在看不到手机号") // since the page was loaded again
 	p.pick("dialog[open] input[type=file]", sheet)
@@ -266,7 +271,10 @@ func customers(t *testing.T, s *system, p *page) {
 	p.goTo("/customers/partners/li")
 	p.sees("-¥1.00")
 	p.await("no decision about a refund", `!suodi.text().includes('等你核对')`)
-	p.goTo("/customers/partners/li" + month)
+	p.goTo("/today")
+	p.sees("有 1 单等你核对")
+	p.holds("today-commissions-" + p.name)
+	p.press("去核对") // in the month of the order
 	p.press("不算")
 	p.sees("日已付")
 	p.goTo("/customers/partners" + month)

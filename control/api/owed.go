@@ -46,9 +46,10 @@ type owedDays struct {
 }
 
 type owedMonth struct {
-	orders int
-	paidAt int64
-	sums   map[owedAs]int64 // thousandths
+	orders    int
+	undecided int // orders that wait for a person's decision
+	paidAt    int64
+	sums      map[owedAs]int64 // thousandths
 }
 
 type owedAs struct{ state, currency string }
@@ -180,6 +181,9 @@ func (d *owedDays) add(l partner.Line, month string) {
 	m := d.months[month]
 	if m.sums[owedAs{l.State, l.Currency}] += l.Thousandths; !l.Refund {
 		m.orders++
+		if l.State == "held" && l.Until == nil {
+			m.undecided++
+		}
 	}
 	m.paidAt = max(m.paidAt, l.PaidAt)
 }
@@ -193,14 +197,14 @@ func (k *partnerOwed) sum() {
 				all[name] = &owedMonth{sums: map[owedAs]int64{}}
 			}
 			sum := all[name]
-			sum.orders, sum.paidAt = sum.orders+m.orders, max(sum.paidAt, m.paidAt)
+			sum.orders, sum.undecided, sum.paidAt = sum.orders+m.orders, sum.undecided+m.undecided, max(sum.paidAt, m.paidAt)
 			for as, amount := range m.sums {
 				sum.sums[as] += amount
 			}
 		}
 	}
 	k.months = nil
-	due := map[string]int64{}
+	due, undecided, undecidedFrom := map[string]int64{}, 0, ""
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		m, by := all[name], map[string]map[string]int64{"payable": {}, "held": {}, "paid": {}, "rejected": {}}
 		for as, amount := range m.sums {
@@ -208,7 +212,11 @@ func (k *partnerOwed) sum() {
 				due[as.currency] += amount
 			}
 		}
+		if undecided += m.undecided; undecided > 0 {
+			undecidedFrom = cmp.Or(undecidedFrom, name)
+		}
 		one := k.month(name)
+		one.Undecided, one.UndecidedFrom = undecided, undecidedFrom
 		one.Orders, one.Payable, one.Held, one.Paid, one.Due = m.orders, values(by["payable"]), values(by["held"]), values(by["paid"]), values(due)
 		if m.paidAt != 0 {
 			one.PaidAt = new(time.Unix(m.paidAt, 0).UTC())
@@ -232,7 +240,7 @@ func (k *partnerOwed) upTo(month string) []OwedBody {
 	}
 	one := k.month(month)
 	if i < len(k.months) {
-		one.Due = k.months[i].Due
+		one.Due, one.Undecided, one.UndecidedFrom = k.months[i].Due, k.months[i].Undecided, k.months[i].UndecidedFrom
 	}
 	return append([]OwedBody{one}, k.months[i:]...)
 }

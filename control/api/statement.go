@@ -52,6 +52,9 @@ type OwedBody struct {
 	Held    []campaign.Value `json:"held"`
 	Paid    []campaign.Value `json:"paid"`
 	PaidAt  *time.Time       `json:"paid_at,omitempty"`
+
+	Undecided     int    `json:"undecided,omitempty" doc:"Orders that are held until somebody decides whether they count, including those from earlier months."`
+	UndecidedFrom string `json:"undecided_from,omitempty" doc:"Earliest month with such orders."`
 }
 
 type partnerLink struct {

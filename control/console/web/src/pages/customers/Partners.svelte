@@ -114,7 +114,9 @@
 {:else if owed?.length && !name}
 	<ul>
 		{#each owed as p (p.partner)}
-			<li><a href="/customers/partners/{p.partner}?month={p.month}"><strong>{escapeControls(p.title)}</strong><span class="soft">{w().orders(p.orders)}</span><span>{w().states.payable} {all(p.due, true)}</span><span class="soft">{w().held} {all(p.held, true)}</span><span class="soft">{w().states.paid} {all(p.paid, true)}</span></a></li>
+			<li><a href="/customers/partners/{p.partner}?month={p.month}"><strong>{escapeControls(p.title)}</strong><span class="soft">{w().orders(p.orders)}</span><span>{w().states.payable} {all(p.due, true)}</span><span class="soft">{w().held} {all(p.held, true)}</span><span class="soft">{w().states.paid} {all(p.paid, true)}</span></a>
+				{#if p.undecided}<a class="undecided" href="/customers/partners/{p.partner}?month={p.undecided_from}">{w().waiting(p.undecided)}</a>{/if}
+			</li>
 		{/each}
 	</ul>
 	<p class="second soft">{w().why}</p>
@@ -156,11 +158,19 @@
 		grid-template-columns: repeat(auto-fit, minmax(min(100%, 20rem), 1fr));
 		gap: 1.5rem 3rem;
 	}
+	li {
+		border-bottom: 1px solid var(--line);
+	}
 	li a {
 		padding-block: 0.875rem;
-		border-bottom: 1px solid var(--line);
 		color: inherit;
 		text-decoration: none;
+	}
+	li .undecided {
+		display: block;
+		padding-block: 0.625rem;
+		color: var(--warn);
+		text-decoration: underline;
 	}
 	aside > :global(*) {
 		margin-bottom: 0.75rem;

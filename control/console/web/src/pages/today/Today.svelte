@@ -1,6 +1,6 @@
 <script lang="ts">
 	import { onMount } from 'svelte';
-	import { api } from '../../api/client';
+	import { api, type Schemas } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { session } from '../../app/session.svelte';
@@ -11,6 +11,7 @@
 	import Road from '../../parts/Road.svelte';
 	import { day, escapeControls, moment, number, percent, weekday } from '../../text/format';
 	import { toField } from '../../text/local';
+	import { partnerWords } from '../customers/partnerWords';
 	import { accessOf, dueOf, slotPath, type LiveCode } from '../groups/groups';
 	import { replaceWords } from '../groups/replaceWords';
 	import { careWords, groupWords } from '../groups/words';
@@ -25,6 +26,8 @@
 	let weeks: Week[] = $state.raw([]);
 	let groups: Group[] = $state.raw([]);
 	let codes: LiveCode[] = $state.raw([]);
+	/** Partners with orders that wait for a decision. */
+	let undecided: Schemas['OwedBody'][] = $state.raw([]);
 	let loaded = $state(false);
 	let error: unknown = $state.raw();
 	let yesterday: { people: number; before: number; best?: { name: string; n: number } } | undefined = $state.raw();
@@ -38,16 +41,18 @@
 	const quiet = $derived(groups.filter((g) => g.suggest && open.has(`${g.domain}/${g.slug}`)));
 	const keyOf = (entry: Shown, group: Group) => `${entry.post} ${group.from}`;
 	const posts = $derived(entries.flatMap((e) => e.groups.map((g) => ({ key: keyOf(e.entry, g), done: postIn(e.entry, g) ?? !session.may('record-week-post') }))));
-	const all = $derived(posts.length + due.length + quiet.length);
+	const all = $derived(posts.length + due.length + quiet.length + undecided.length);
 	const left = $derived(all - posts.filter((p) => p.done).length);
 	/** The next thing to do has the one filled button. */
-	const first = $derived(posts.find((p) => !p.done)?.key ?? (due.length ? 'code' : 'quiet'));
+	const first = $derived(posts.find((p) => !p.done)?.key ?? (due.length ? 'code' : quiet.length ? 'quiet' : 'partner'));
 	const upcoming = $derived(
 		weeks.filter((week) => week.open).flatMap((week) => (week.entries ?? []).filter((e) => e.begins && !e.today).map((entry) => ({ week, entry }))).sort((a, b) => Date.parse(a.entry.begins ?? '') - Date.parse(b.entry.begins ?? ''))[0],
 	);
 
 	async function read() {
-		const [care, programme, live] = await Promise.all([settle(api.GET('/v1/care')), settle(api.GET('/v1/weeks')), settle(api.GET('/v1/live-codes'))]);
+		const judges = session.may('list-commissions') && session.may('judge-commission');
+		const [care, programme, live, owed] = await Promise.all([settle(api.GET('/v1/care')), settle(api.GET('/v1/weeks')), settle(api.GET('/v1/live-codes')), judges ? settle(api.GET('/v1/commissions')) : undefined]);
+		undecided = owed?.data?.partners?.filter((p) => p.undecided) ?? undecided;
 		groups = care.data?.groups ?? groups;
 		weeks = programme.data?.weeks ?? weeks;
 		codes = live.data?.live_codes ?? codes;
@@ -134,6 +139,19 @@
 							<div><strong>{escapeControls(group.name)}</strong><br /><span class="second">{careWords().clicks(number(group.clicks), number(group.usual))}</span></div>
 							{#if group.suggest === 'revive' && post}<Button kind={first === 'quiet' && i === 0 ? 'main' : 'tool'} onclick={() => send({ ...post, groups: [group], first: 0 })}>{w().wake}</Button>
 							{:else}<Button kind={first === 'quiet' && i === 0 ? 'main' : 'tool'} href="/groups/care">{w().see}</Button>{/if}
+						</li>
+					{/each}
+				</ul>
+			</section>
+		{/if}
+		{#if undecided.length}
+			<section>
+				<h2>{w().commissions}</h2>
+				<ul>
+					{#each undecided as p, i (p.partner)}
+						<li>
+							<div><strong>{escapeControls(p.title)}</strong><br /><span class="warn">{partnerWords().waiting(p.undecided ?? 0)}</span></div>
+							<Button kind={first === 'partner' && i === 0 ? 'main' : 'tool'} href="/customers/partners/{p.partner}?month={p.undecided_from}">{w().review}</Button>
 						</li>
 					{/each}
 				</ul>
