@@ -129,6 +129,7 @@ func (p *page) confirmRules(s *system, name, rules string) {
 	p.sees("No problems|没有问题|Ready to use|可以使用")
 	p.press("Use for everyone|全量生效")
 	p.sees("would turn away|会拦住")
+	p.await("who would be refused", `/Linux\s+\d+\s+.+ → (refused|被拒绝)/.test(document.querySelector('[aria-labelledby=guard] li').innerText)`)
 	p.holds("rules-guard-" + p.name)
 	p.fill("To use it anyway, type the name of the rules|确定要这样，请输入规则的名称", name)
 	p.run(chromedp.KeyEvent(kb.Enter))

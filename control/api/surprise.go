@@ -63,7 +63,7 @@ func (s *service) tryKnown(ctx context.Context, name string, p *pushed, forecast
 	}
 	return p.set.TryKnown(ctx, s.runner, forecast, func(visits []abi.Visit) ([]rollout.Decision, error) {
 		return s.runner.Run(ctx, inForce.module, inForce.params, visits)
-	})
+	}, inForce.platform)
 }
 
 // haltedFor returns why a module was halted as a canary of a filter; "" if it was not, or has been promoted

@@ -92,6 +92,20 @@ func TestForecast(t *testing.T) {
 	}
 }
 
+func TestCompareSaysWho(t *testing.T) {
+	ids := []string{"browser", "wechat", "ios", "android", "googlebot"}
+	on := func(platform, system uint8) abi.Visit {
+		return abi.Visit{Facts: abi.FactPlatforms, Platform: platform, OS: system, Bot: platform == 4}
+	}
+	visits := []abi.Visit{on(0, 2), on(1, 2), on(1, 3), on(4, 3), {}, on(0, 3)}
+	deny := rollout.Decision{Action: abi.Deny}
+	after := []rollout.Decision{deny, deny, deny, deny, deny, {}}
+	f := rollout.Compare(visits, make([]rollout.Decision, len(visits)), after, 0, func(n uint8) string { return ids[n] })
+	if got, want := fmt.Sprint(f.Affected), "[{wechat pass deny 2} { pass deny 1} {bot pass deny 1} {ios pass deny 1}]"; got != want {
+		t.Errorf("affected are %s, want %s", got, want)
+	}
+}
+
 func TestCompareShowsRoutes(t *testing.T) {
 	before := []rollout.Decision{{Action: abi.Route, URL: "https://a.example/"}, {Action: abi.Pass}}
 	after := []rollout.Decision{{Action: abi.Route, URL: "https://b.example/"}, {Action: abi.Pass, Failed: true}}

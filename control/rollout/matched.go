@@ -58,7 +58,7 @@ func (s *RuleSet) Matched(ctx context.Context, runner Runner, visits []abi.Visit
 // TryKnown notes in a forecast with too few visits if the rule set refuses most known browsers and apps. before runs the
 // active version. Rules count only if they depend on nothing but who visits, up to the first other one that lets
 // visits through: it may be there for most of them.
-func (s *RuleSet) TryKnown(ctx context.Context, runner Runner, f *Forecast, before func([]abi.Visit) ([]Decision, error)) error {
+func (s *RuleSet) TryKnown(ctx context.Context, runner Runner, f *Forecast, before func([]abi.Visit) ([]Decision, error), platform func(uint8) string) error {
 	known, err := s.known()
 	if err != nil {
 		return err
@@ -77,15 +77,16 @@ func (s *RuleSet) TryKnown(ctx context.Context, runner Runner, f *Forecast, befo
 	for judged < len(s.Rules) && (s.Rules[judged].Then != abi.Allow && s.Rules[judged].Then != abi.Route || !depends(judged)) {
 		judged++
 	}
-	refused, matches := 0, s.unmatched()
+	refused, matches, who := 0, s.unmatched(), affected{}
 	for i, d := range tried {
 		if rule := int(d.Rule) - 1; d.Action == abi.Deny && d.diverts(active[i]) && rule >= 0 && rule < judged && !depends(rule) {
 			refused++
 			matches[rule].Diverts++
+			who.add(&known[i], active[i], d, platform)
 		}
 	}
 	if 2*refused > len(known) {
-		f.Refused, f.Known, f.Rules = refused, len(known), matches
+		f.Refused, f.Known, f.Rules, f.Affected = refused, len(known), matches, who.sorted()
 	}
 	return nil
 }

@@ -1,5 +1,7 @@
 <script lang="ts">
 	import type { Schemas } from '../../api/client';
+	import { catalog } from '../../catalog/catalog.svelte';
+	import Glyph from '../../catalog/Glyph.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import { escapeControls, number } from '../../text/format';
@@ -29,12 +31,11 @@
 	const share = $derived(of ? (hit / of) * 100 : 0);
 	/** The rule that turns away most of them. */
 	const blamed = $derived((forecast?.rules ?? []).reduce<Schemas['RuleMatch'] | undefined>((most, r) => ((r.diverts ?? 0) > (most?.diverts ?? 0) ? r : most), undefined));
-	/** What would change, the most frequent first: [before, after, visits]. */
-	const changes = $derived(
-		Object.entries(forecast?.from_to ?? {})
-			.sort((a, b) => b[1] - a[1])
-			.map(([kind, visits]) => [...kind.split('→').map((verdict) => w().verdicts[verdict] ?? verdict), number(visits)]),
-	);
+	const rows = 5;
+	const affected = $derived(forecast?.affected ?? []);
+	const others = $derived(affected.slice(rows).reduce((n, a) => n + a.visits, 0));
+	const outcome = (verdict: string) => w().outcomes[verdict] ?? w().outcomes.broken;
+	catalog.load();
 	const panel = (section: HTMLElement) => section.focus();
 </script>
 
@@ -43,10 +44,16 @@
 		<h2 id="guard">{forecast?.refused ? w().refuses(version, hit, of) : w().diverts(version, hit, of)}</h2>
 		<p class="second">{forecast?.refused ? w().refusesHow : w().divertsHow(version)}</p>
 		<svg viewBox="0 0 100 6" preserveAspectRatio="none" aria-hidden="true"><rect width="100" height="6" /><rect class="bad" x={100 - share} width={share} height="6" /></svg>
-		{#if blamed && onshow}<p>{w().blamed} <button type="button" class="way" onclick={() => onshow(blamed.line)}>{escapeControls(blamed.name)}</button></p>{/if}
 		<ul>
-			{#each changes as [before, after, visits] (`${before}${after}`)}<li><strong>{visits}</strong><span class="soft">{before}</span><span class="after">{after}</span></li>{/each}
+			{#each affected.slice(0, rows) as a (a)}
+				<li>
+					<Glyph id={a.who} kind={a.who === 'bot' ? 'crawler' : 'app'} size={20} /><span>{a.who ? escapeControls(catalog.name(a.who)) : w().unknownVisitors}</span><strong>{number(a.visits)}</strong>
+					<span class="second change">{outcome(a.before)} → <b class={{ after: a.after === 'deny' || a.after === 'route' }}>{outcome(a.after)}</b></span>
+				</li>
+			{/each}
+			{#if others}<li><Glyph id="more" size={20} /><span>{w().otherVisitors}</span><strong>{number(others)}</strong></li>{/if}
 		</ul>
+		{#if blamed && onshow}<p>{w().blamed} <button type="button" class="way" onclick={() => onshow(blamed.line)}>{escapeControls(blamed.name)}</button></p>{/if}
 	{:else}
 		<h2 id="guard">{w().uncertain(version)}</h2>
 		<p class="second">{surprise.detail}</p>
@@ -72,7 +79,7 @@
 		background: var(--card);
 		outline: none;
 	}
-	svg {
+	section > svg {
 		width: 100%;
 		height: 0.75rem;
 		border-radius: 4px;
@@ -83,9 +90,9 @@
 	}
 	li {
 		display: grid;
-		grid-template-columns: 4rem minmax(0, 1fr) minmax(0, 1fr);
+		grid-template-columns: auto minmax(0, 1fr) auto minmax(0, 1.6fr);
 		align-items: center;
-		gap: 0.75rem;
+		gap: 0.5rem;
 		min-height: 2.75rem;
 		border-top: 1px solid var(--line);
 	}
@@ -95,6 +102,9 @@
 		border: 0;
 		background: none;
 		text-align: start;
+	}
+	.change {
+		text-align: end;
 	}
 	.after {
 		color: var(--bad);
