@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"suodi/control/example"
 )
@@ -42,6 +43,7 @@ func campaign(t *testing.T, s *system, p *page) {
 	p.sees("On every page of the shop|放在商店的每个页面上") // orders are the goal now
 	p.press("Close|关闭")
 	p.sees("Goal reached: 12 orders|已达成：12 单")
+	p.sees("Running|进行中")
 	p.sees("Links with the tag “tea” are included here|带标签“tea”的短链都计入这里")
 	p.await("the place that sold most, of all 15", `document.querySelectorAll('.brought tbody tr').length === 15 && document.querySelector('.brought tbody tr').innerText.startsWith('New year gift')`)
 	p.sees("Town hall is not getting any visits|“Town hall”没人来")
@@ -102,4 +104,10 @@ func campaign(t *testing.T, s *system, p *page) {
 	if first := s.ask("GET", "/v1/campaigns/spring-tea", ""); first["tag"] != "tea" {
 		t.Errorf("another campaign of the same name changed the first: %v", first)
 	}
+
+	in := func(days int) string { return time.Now().AddDate(0, 0, days).Format(time.DateOnly) }
+	s.ask("PUT", "/v1/campaigns/summer", fmt.Sprintf(`{"tag":"tea","start":%q,"end":%q,"goal":"orders","target":95}`, in(5), in(14)))
+	p.goTo("/results/summer")
+	p.sees("Not started|未开始")
+	p.sees("It is too early for a forecast. You need 10 orders a day|现在预测还太早。要达成目标，每天需要 10 单")
 }

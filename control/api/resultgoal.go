@@ -52,12 +52,17 @@ func (j *judging) judgeGoal(ctx context.Context) error {
 		}
 	}
 	now := j.asked.at.In(j.asked.zone)
-	today, more := dayIn(now, j.asked.zone), campaign.Year
+	start, _ := parseDay("start", c.GetStart(), j.asked.zone) // without one, it has begun
+	today, more, remaining := dayIn(now, j.asked.zone), campaign.Year, 0
 	if end, err := parseDay("end", c.GetEnd(), j.asked.zone); err == nil {
-		more = int(end) - int(today)
+		more, remaining = int(end)-int(today), int(end)-int(max(today, start))+1
+	}
+	if today < start { // the figures are today's, to try the links
+		clear(days)
 	}
 	part := now.Sub(today.Begin(j.asked.zone)).Hours() / 24
 	j.out.Goal = campaign.Course(c.GetGoal(), c.GetTarget(), asked.From.Begin(j.asked.zone), days, min(part, 1), max(more, 0), more < 0)
+	j.out.Goal.Spread(remaining)
 	return nil
 }
 

@@ -214,6 +214,21 @@ func testResultsOfUnclicked(t *testing.T) {
 	n.do("GET", "/v1/results?days=7", "").want(200).is(2, "now", "orders").is("referrer", "breakdowns", 6, "by").is("-", "breakdowns", 6, "values", 0, "value").is(1, "breakdowns", 6, "values", 0, "orders")
 }
 
+// What comes before a campaign's first day does not count towards its goal.
+func TestGoalBeforeStart(t *testing.T) { onOneDay(t, testGoalBeforeStart) }
+
+func testGoalBeforeStart(t *testing.T) {
+	n := clicked(t)
+	n.awaitSearches()
+	n.do("POST", "/v1/conversions", `{"click":"`+n.clickID("a", time.Minute, nil)+`"}`).want(201)
+	for days, want := range map[string][2]int{
+		`"start":"2090-01-01","end":"2090-01-10"`: {0, 10}, `"start":"2026-11-30","end":"2026-12-10"`: {1, 10},
+	} {
+		n.do("PUT", "/v1/campaigns/spring", `{"tag":"t","goal":"orders","target":95,`+days+`}`).want(200)
+		n.do("GET", "/v1/results?saved=spring", "").want(200).is(1, "now", "orders").is(want[0], "goal", "reached").is(want[1], "goal", "daily")
+	}
+}
+
 // Where people went in a week has the titles of its entries, unless the same route was something else in the meantime.
 func TestResultsOfWeek(t *testing.T) { onOneDay(t, testResultsOfWeek) }
 

@@ -12,6 +12,7 @@ type Goal struct {
 	Reached  uint64 `json:"reached"`
 	Expected uint64 `json:"expected,omitempty" doc:"Number of clicks, orders or members expected by the last day at this pace; for a campaign without a last day, within a year. Absent: none have been counted yet, or it is too early to say."`
 	On       string `json:"on,omitempty" doc:"Day on which the target is or was reached, at this pace; absent: it will not be reached during the campaign, or within a year if the campaign has no last day."`
+	Daily    uint64 `json:"daily,omitempty" doc:"How many are needed on each remaining day, including today, to reach the target. Absent: it is reached, or the campaign is over or has no last day."`
 	Over     bool   `json:"over" doc:"Whether the campaign has ended."`
 }
 
@@ -43,6 +44,13 @@ func Course(of string, target uint64, from time.Time, days []uint64, part float6
 		g.On = from.Add(time.Duration(float64(target) / pace * 24 * float64(time.Hour))).Format(time.DateOnly)
 	}
 	return g
+}
+
+// Spread works out what each of the remaining days must bring.
+func (g *Goal) Spread(days int) {
+	if days > 0 && g.Reached < g.Target {
+		g.Daily = (g.Target-g.Reached-1)/uint64(days) + 1
+	}
 }
 
 // OffCourse reports whether a campaign that still runs is far from its goal: at this pace it will miss half of

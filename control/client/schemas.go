@@ -59,6 +59,17 @@ type AcmeFields struct {
 	TermsAgreed bool `json:"terms_agreed"`
 }
 
+type Affected struct {
+	// What the new version would do, such as deny.
+	After string `json:"after"`
+	// What the active version does, such as pass.
+	Before string `json:"before"`
+	Visits int    `json:"visits"`
+	// Id of a platform: the visitors' app, their operating system if they use a browser, or
+	// bot. Empty: unknown.
+	Who string `json:"who"`
+}
+
 type AuditEntity struct {
 	// Requested action, such as create-link.
 	Action string `json:"action"`
@@ -1505,6 +1516,9 @@ type Fleet struct {
 }
 
 type Forecast struct {
+	// The visits handled differently, by who made them, most frequent first; with refused,
+	// the known browsers and apps.
+	Affected []Affected `json:"affected,omitempty"`
 	// Visits that the two versions would have handled differently.
 	Changed int `json:"changed"`
 	// People's visits that the new version, unlike the active one, would refuse or send to
@@ -1548,6 +1562,9 @@ type ForgottenInput struct {
 }
 
 type Goal struct {
+	// How many are needed on each remaining day, including today, to reach the target.
+	// Absent: it is reached, or the campaign is over or has no last day.
+	Daily int `json:"daily,omitempty"`
 	// Number of clicks, orders or members expected by the last day at this pace; for a
 	// campaign without a last day, within a year. Absent: none have been counted yet, or it
 	// is too early to say.
@@ -2998,6 +3015,11 @@ type Owed struct {
 	Payable []Value    `json:"payable"`
 	Payout  string     `json:"payout,omitempty"`
 	Title   string     `json:"title"`
+	// Orders that are held until somebody decides whether they count, including those from
+	// earlier months.
+	Undecided int `json:"undecided,omitempty"`
+	// Earliest month with such orders.
+	UndecidedFrom string `json:"undecided_from,omitempty"`
 }
 
 type Ownership struct {
@@ -3988,6 +4010,11 @@ type Statement struct {
 	// Percentage of an order's value.
 	Share float64 `json:"share"`
 	Title string  `json:"title"`
+	// Orders that are held until somebody decides whether they count, including those from
+	// earlier months.
+	Undecided int `json:"undecided,omitempty"`
+	// Earliest month with such orders.
+	UndecidedFrom string `json:"undecided_from,omitempty"`
 	// Number of days after the click during which an order counts.
 	Window int `json:"window"`
 }

@@ -6,7 +6,7 @@
 	import { network } from '../../app/network.svelte';
 	import { route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
-import { toasts } from '../../app/toast.svelte';
+	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
@@ -33,7 +33,7 @@ import { toasts } from '../../app/toast.svelte';
 		of: { saved?: string; link?: string[]; tag?: string; space?: string };
 		marks?: { at: string; text: string }[];
 		/** Called once the figures are there, for what can wait for them. */
-		onread?: () => void;
+		onread?: (results?: Schemas['Results']) => void;
 	}
 	let { of, marks = [], onread }: Props = $props();
 
@@ -99,7 +99,7 @@ import { toasts } from '../../app/toast.svelte';
 			if (current && !(data && results && Date.parse(data.as_of) < Date.parse(results.as_of))) {
 				[results, error] = [data ?? results, failed];
 			}
-			onread?.();
+			onread?.(results);
 		});
 		return () => {
 			current = false;

@@ -6,7 +6,7 @@
 	import Glyph from '../../catalog/Glyph.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Icon from '../../parts/Icon.svelte';
-	import { change, day, escapeControls, labelled, moment, number, percent } from '../../text/format';
+	import { change, day, escapeControls, labelled, moment, number, percent, sentences } from '../../text/format';
 	import Chart from '../numbers/Chart.svelte';
 	import Sparkline from '../numbers/Sparkline.svelte';
 	import Goal from './Goal.svelte';
@@ -111,7 +111,7 @@
 
 <section class="answer">
 	<h2>{answer}</h2>
-	{#if goal}<p class="soft">{w().soFar(goal)}</p><Goal {goal} part={own} />{/if}
+	{#if goal}<p class="soft">{sentences(w().soFar(goal), !goal.on && !goal.over && !goal.expected && w().tooEarly, !goal.on && !!goal.daily && w().needs(goal.daily, goal.of))}</p><Goal {goal} part={own} />{/if}
 	{#if r.steps?.length && !shared}<a class="way" href="#next" target="_self">{w().things(r.steps.length)}</a>{/if}
 </section>
 
