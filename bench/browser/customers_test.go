@@ -270,7 +270,8 @@ func customers(t *testing.T, s *system, p *page) {
 	p.await("the rest of the month, which is not paid", `suodi.text().includes('由店铺转账') && !document.querySelector('aside .main')`)
 	p.goTo("/customers/partners/li")
 	p.sees("-¥1.00")
-	p.await("no decision about a refund", `!suodi.text().includes('等你核对')`)
+	p.await("no decision about a refund", `!document.querySelector('section ul').innerText.includes('等你核对') && !document.querySelector('section .ways')`)
+	p.sees("有 1 单等你核对") // of an earlier month
 	p.goTo("/today")
 	p.sees("有 1 单等你核对")
 	p.holds("today-commissions-" + p.name)

@@ -17,7 +17,12 @@ func (j *judging) judgeGoal(ctx context.Context) error {
 	if c == nil {
 		return nil
 	}
-	j.out.Ends = c.GetEnd()
+	now := j.asked.at.In(j.asked.zone)
+	today := dayIn(now, j.asked.zone)
+	start, _ := parseDay("start", c.GetStart(), j.asked.zone) // without one, it has begun
+	if j.out.Ends = c.GetEnd(); today < start {
+		j.out.Starts = start.String()
+	}
 	if c.GetGoal() == "" {
 		return nil
 	}
@@ -51,13 +56,11 @@ func (j *judging) judgeGoal(ctx context.Context) error {
 			return err
 		}
 	}
-	now := j.asked.at.In(j.asked.zone)
-	start, _ := parseDay("start", c.GetStart(), j.asked.zone) // without one, it has begun
-	today, more, remaining := dayIn(now, j.asked.zone), campaign.Year, 0
+	more, remaining := campaign.Year, 0
 	if end, err := parseDay("end", c.GetEnd(), j.asked.zone); err == nil {
 		more, remaining = int(end)-int(today), int(end)-int(max(today, start))+1
 	}
-	if today < start { // the figures are today's, to try the links
+	if today < start {
 		clear(days)
 	}
 	part := now.Sub(today.Begin(j.asked.zone)).Hours() / 24

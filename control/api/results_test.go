@@ -221,12 +221,12 @@ func testGoalBeforeStart(t *testing.T) {
 	n := clicked(t)
 	n.awaitSearches()
 	n.do("POST", "/v1/conversions", `{"click":"`+n.clickID("a", time.Minute, nil)+`"}`).want(201)
-	for days, want := range map[string][2]int{
-		`"start":"2090-01-01","end":"2090-01-10"`: {0, 10}, `"start":"2026-11-30","end":"2026-12-10"`: {1, 10},
-	} {
-		n.do("PUT", "/v1/campaigns/spring", `{"tag":"t","goal":"orders","target":95,`+days+`}`).want(200)
-		n.do("GET", "/v1/results?saved=spring", "").want(200).is(1, "now", "orders").is(want[0], "goal", "reached").is(want[1], "goal", "daily")
+	results := func(start string) *answer {
+		n.do("PUT", "/v1/campaigns/spring", `{"tag":"t","goal":"orders","target":95,"start":"`+start+`","end":"2026-12-10"}`).want(200)
+		return n.do("GET", "/v1/results?saved=spring", "").want(200).is(1, "now", "orders").is(true, "goal", "early")
 	}
+	results("2026-12-06").is("2026-12-06", "starts").is(0, "goal", "reached").is(19, "goal", "daily")
+	results("2026-12-01").is(nil, "starts").is(1, "goal", "reached").is(10, "goal", "daily")
 }
 
 // Where people went in a week has the titles of its entries, unless the same route was something else in the meantime.

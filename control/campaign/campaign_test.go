@@ -27,11 +27,12 @@ func TestCourse(t *testing.T) {
 		{"short", []uint64{2, 2, 2, 1}, 0.5, 6, false, 7, 20, "", true},
 		{"over", []uint64{2, 2, 2, 1}, 0, -3, true, 7, 7, "", false},
 		{"just begun", []uint64{0}, 0, 6, false, 0, 0, "", false},
+		{"nothing for days", []uint64{0, 0, 0}, 0.5, 6, false, 0, 0, "", true},
 		{"too early", []uint64{30, 5}, 0.5, 6, false, 35, 0, "", false},
 		{"short and half over", []uint64{60}, 0.5, 0, false, 60, 120, "2026-03-01", false},
 	} {
 		g := campaign.Course("orders", 100, first, test.days, test.part, max(test.more, 0), test.over)
-		if g.Reached != test.reached || g.Expected != test.expected || g.On != test.on || g.OffCourse(len(test.days)) != test.off {
+		if g.Reached != test.reached || g.Expected != test.expected || g.On != test.on || g.Early != (test.name == "just begun" || test.name == "too early") || g.OffCourse(len(test.days)) != test.off {
 			t.Errorf("%s: %+v, off course: %t", test.name, g, g.OffCourse(len(test.days)))
 		}
 	}
@@ -116,6 +117,8 @@ More: https://go.example/r`,
 	sold.Now.Orders, sold.Now.Values = 2, []campaign.Value{{Currency: "EUR", Amount: 1234.5}, {Currency: "CNY", Amount: 29.9}, {Currency: "JPY", Amount: 500}}
 	slow.Goal, slow.Ends = &campaign.Goal{Of: "orders", Target: 100, Reached: 5, Expected: 60}, "2027-01-31"
 	soon.Goal = &campaign.Goal{Of: "orders", Target: 100, Reached: 5}
+	unstarted := week(5, 0)
+	unstarted.Starts, unstarted.Goal = "2027-01-09", &campaign.Goal{Of: "clicks", Target: 50}
 	early.Goal = &campaign.Goal{Of: "members", Target: 50}
 	for _, test := range []struct {
 		of      campaign.Results
@@ -127,6 +130,7 @@ More: https://go.example/r`,
 		{sold, "访问 90 次，比前一周少 10%。成交 2 单，1,234 EUR、29.90 元、500 JPY。", "90 clicks, 10% fewer than the week before. 2 orders, worth 1,234 EUR, 29.90 CNY and 500 JPY."},
 		{slow, "访问 5 次。\n\n目标 100 单，已经做到 5 单。照现在的速度，结束时还差 40 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want. At this pace, we will be 40 short at the end."},
 		{soon, "访问 5 次。\n\n目标 100 单，已经做到 5 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want."},
+		{unstarted, "活动 1月9日才开始，以上不计入。", "5 clicks.\n\nThe campaign starts on 9 January, so none of this counts yet."},
 		{early, "没有人访问。\n\n目标 50 人，现在还是 0。", "No clicks.\n\nThe goal is 50 members; there are none yet."},
 	} {
 		if got := test.of.Text(true, ""); !strings.HasSuffix(got, test.chinese) {

@@ -12,6 +12,7 @@ type Goal struct {
 	Reached  uint64 `json:"reached"`
 	Expected uint64 `json:"expected,omitempty" doc:"Number of clicks, orders or members expected by the last day at this pace; for a campaign without a last day, within a year. Absent: none have been counted yet, or it is too early to say."`
 	On       string `json:"on,omitempty" doc:"Day on which the target is or was reached, at this pace; absent: it will not be reached during the campaign, or within a year if the campaign has no last day."`
+	Early    bool   `json:"early,omitempty" doc:"Whether it is too early for a forecast."`
 	Daily    uint64 `json:"daily,omitempty" doc:"How many are needed on each remaining day, including today, to reach the target. Absent: it is reached, or the campaign is over or has no last day."`
 	Over     bool   `json:"over" doc:"Whether the campaign has ended."`
 }
@@ -35,7 +36,8 @@ func Course(of string, target uint64, from time.Time, days []uint64, part float6
 	if over {
 		g.Expected = g.Reached
 	}
-	if over || passed <= 0 || g.Reached == 0 || passed < min(enoughDays, float64(len(days)+more)/2) {
+	g.Early = !over && (passed <= 0 || passed < min(enoughDays, float64(len(days)+more)/2))
+	if over || g.Early || g.Reached == 0 {
 		return g
 	}
 	pace := float64(g.Reached) / passed

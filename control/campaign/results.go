@@ -12,6 +12,7 @@ type Results struct {
 	Title    string    `json:"title" doc:"Display name; empty: the results are for all links together."`
 	From     string    `json:"from" doc:"First day."`
 	To       string    `json:"to" doc:"Last day, or today if that is earlier."`
+	Starts   string    `json:"starts,omitempty" doc:"First day of the campaign, if it has not begun yet. Until then, the figures are today's, and do not count towards the goal."`
 	Ends     string    `json:"ends,omitempty" doc:"Last day of the campaign; absent: it has none."`
 	TimeZone string    `json:"time_zone" doc:"Time zone of the days."`
 	AsOf     time.Time `json:"as_of" doc:"When the figures were read."`

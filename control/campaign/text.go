@@ -205,6 +205,8 @@ func (w words) amount(g *Goal, n uint64) string {
 func (w words) goal(r *Results) string {
 	g := r.Goal
 	switch {
+	case r.Starts != "":
+		return w.say("活动 %s才开始，以上不计入。", "The campaign starts on %s, so none of this counts yet.", w.day(r.Starts))
 	case g == nil:
 		return ""
 	case g.Reached == g.Target:

@@ -65,8 +65,8 @@ type Affected struct {
 	// What the active version does, such as pass.
 	Before string `json:"before"`
 	Visits int    `json:"visits"`
-	// Id of a platform: the visitors' app, their operating system if they use a browser, or
-	// bot. Empty: unknown.
+	// Id of a platform: the visitors' app, or their operating system if they use a browser.
+	// Empty: unknown.
 	Who string `json:"who"`
 }
 
@@ -1516,8 +1516,8 @@ type Fleet struct {
 }
 
 type Forecast struct {
-	// The visits handled differently, by who made them, most frequent first; with refused,
-	// the known browsers and apps.
+	// The diverted visits by who made them, most frequent first; with refused, the known
+	// browsers and apps.
 	Affected []Affected `json:"affected,omitempty"`
 	// Visits that the two versions would have handled differently.
 	Changed int `json:"changed"`
@@ -1565,6 +1565,8 @@ type Goal struct {
 	// How many are needed on each remaining day, including today, to reach the target.
 	// Absent: it is reached, or the campaign is over or has no last day.
 	Daily int `json:"daily,omitempty"`
+	// Whether it is too early for a forecast.
+	Early bool `json:"early,omitempty"`
 	// Number of clicks, orders or members expected by the last day at this pace; for a
 	// campaign without a last day, within a year. Absent: none have been counted yet, or it
 	// is too early to say.
@@ -3701,6 +3703,9 @@ type Results struct {
 	Now  *Sum   `json:"now"`
 	// The results in a few sentences, to paste into a chat.
 	Report string `json:"report"`
+	// First day of the campaign, if it has not begun yet. Until then, the figures are
+	// today's, and do not count towards the goal.
+	Starts string `json:"starts,omitempty"`
 	// What to do next, most urgent first.
 	Steps []Step `json:"steps"`
 	// Time zone of the days.

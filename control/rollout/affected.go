@@ -7,9 +7,9 @@ import (
 	"suodi/wasm/abi"
 )
 
-// Affected is a kind of visitor whom a version would treat differently.
+// Affected is a kind of visitor whom a version would refuse or send elsewhere.
 type Affected struct {
-	Who    string `json:"who" doc:"Id of a platform: the visitors' app, their operating system if they use a browser, or bot. Empty: unknown."`
+	Who    string `json:"who" doc:"Id of a platform: the visitors' app, or their operating system if they use a browser. Empty: unknown."`
 	Before string `json:"before" doc:"What the active version does, such as pass."`
 	After  string `json:"after" doc:"What the new version would do, such as deny."`
 	Visits int    `json:"visits"`
@@ -20,9 +20,7 @@ type affected map[Affected]int
 
 func (a affected) add(v *abi.Visit, before, after Decision, platform func(uint8) string) {
 	who := ""
-	if v.Bot {
-		who = "bot"
-	} else if v.Facts&abi.FactPlatforms != 0 {
+	if v.Facts&abi.FactPlatforms != 0 {
 		if who = platform(v.Platform); who == "browser" {
 			who = platform(v.OS)
 		}

@@ -50,7 +50,7 @@ type Forecast struct {
 	People       int            `json:"people" doc:"How many of the recent visits were by people, not by programs."`
 	Diverted     int            `json:"diverted" doc:"People's visits that the new version, unlike the active one, would refuse or send to another address."`
 	FromTo       map[string]int `json:"from_to" doc:"The visits handled differently, by what would have changed, such as pass→deny."`
-	Affected     []Affected     `json:"affected,omitempty" doc:"The visits handled differently, by who made them, most frequent first; with refused, the known browsers and apps."`
+	Affected     []Affected     `json:"affected,omitempty" doc:"The diverted visits by who made them, most frequent first; with refused, the known browsers and apps."`
 	Examples     []Example      `json:"examples" doc:"Up to 5 of the visits handled differently, one of each kind if possible."`
 	Rules        []RuleMatch    `json:"rules,omitempty" doc:"What each rule of the new version did, in order; absent for modules."`
 	Refused      int            `json:"refused,omitempty" doc:"Known browsers and apps that the new version, unlike the active one, would refuse. Present only if there were too few visits to judge by, and it would refuse most."`
@@ -115,6 +115,7 @@ func Compare(visits []abi.Visit, before, after []Decision, needs abi.Facts, plat
 			f.People++
 			if after[i].diverts(before[i]) {
 				f.Diverted++
+				who.add(v, before[i], after[i], platform)
 			}
 		}
 		if before[i].equals(after[i]) {
@@ -123,7 +124,6 @@ func Compare(visits []abi.Visit, before, after []Decision, needs abi.Facts, plat
 		f.Changed++
 		kind := before[i].String() + "→" + after[i].String()
 		f.FromTo[kind]++
-		who.add(v, before[i], after[i], platform)
 		example := show(v, platform)
 		example.Before, example.After = describe(before[i]), describe(after[i])
 		if f.FromTo[kind] == 1 && len(f.Examples) < MaxExamples {

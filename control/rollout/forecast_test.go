@@ -99,9 +99,9 @@ func TestCompareSaysWho(t *testing.T) {
 	}
 	visits := []abi.Visit{on(0, 2), on(1, 2), on(1, 3), on(4, 3), {}, on(0, 3)}
 	deny := rollout.Decision{Action: abi.Deny}
-	after := []rollout.Decision{deny, deny, deny, deny, deny, {}}
+	after := []rollout.Decision{deny, deny, deny, deny, deny, {Action: abi.Allow}}
 	f := rollout.Compare(visits, make([]rollout.Decision, len(visits)), after, 0, func(n uint8) string { return ids[n] })
-	if got, want := fmt.Sprint(f.Affected), "[{wechat pass deny 2} { pass deny 1} {bot pass deny 1} {ios pass deny 1}]"; got != want {
+	if got, want := fmt.Sprint(f.Affected), "[{wechat pass deny 2} { pass deny 1} {ios pass deny 1}]"; got != want {
 		t.Errorf("affected are %s, want %s", got, want)
 	}
 }

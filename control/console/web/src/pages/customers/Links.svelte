@@ -20,7 +20,7 @@
 	import { money } from '../results/money';
 	import { postOf } from '../week/week';
 	import { called, idsOf, titled, usual } from './ids';
-	import { keepInvitation, recallInvitation } from './invitation';
+	import { keepInvitation, takeInvitation } from './invitation';
 	import { all } from './list';
 	import Names from './Names.svelte';
 	import { guess } from './orders';
@@ -51,8 +51,7 @@
 	let table: string[][] = $state.raw([]);
 	let column = $state(0);
 	/** What was typed instead of the suggested message. */
-	let edited = $state(untrack(() => (invites ? recallInvitation().text : undefined)));
-	keepInvitation(undefined);
+	let edited = $state(untrack(() => (invites && tier ? takeInvitation(tier) : undefined)));
 	let brought = $state(false);
 	let made = $state('');
 	/** The first customers of the tier with their links, to write to one by one. */
@@ -61,7 +60,7 @@
 	const slug = $derived(chosen || typed.trim().replace(/^.*\//, ''));
 	const link = $derived(`${domain}/${slug}`);
 	const target = $derived(targets?.find((t) => t.slug === slug));
-	const text = $derived(edited ?? (tier && (target ? target.pass : invites) ? w().invitation : w().greetings[tier ?? '']) ?? '');
+	const text = $derived(edited ?? (invites && (!target || target.group) ? w().invitation : w().greetings[tier ?? '']) ?? '');
 	/** Its destination does not get the click's id yet, which orders of friends are known by. */
 	const lacksID = $derived(target && !target.group && !target.ready && session.may('update-link'));
 

@@ -32,6 +32,9 @@
 	let owed: Schemas['OwedBody'][] | undefined = $state.raw();
 	let partner: Schemas['PartnerBody'] | undefined = $state.raw();
 	let statement: Schemas['StatementBody'] | undefined = $state.raw();
+	/** The current month's, which knows of all orders that wait for a decision. */
+	let latest: Schemas['StatementBody'] | undefined = $state.raw();
+	const waitsIn = $derived(session.may('judge-commission') && latest?.undecided_from);
 	let editing = $state(false);
 	let linking = $state(false);
 	/** What cannot be undone, and is asked about first. */
@@ -46,8 +49,9 @@
 			[owed, error] = [answer.data?.partners ?? owed, answer.error];
 			return;
 		}
-		const [one, two] = await Promise.all([settle(api.GET('/v1/partners/{name}', { params: { path } })), settle(api.GET('/v1/partners/{name}/statement', { params: { path, query } }))]);
-		[partner, statement, error] = [one.data, two.data, one.error ?? two.error];
+		const of = (query: { month?: string }) => settle(api.GET('/v1/partners/{name}/statement', { params: { path, query } }));
+		const [one, two, current] = await Promise.all([settle(api.GET('/v1/partners/{name}', { params: { path } })), of(query), query.month ? of({}) : undefined]);
+		[partner, statement, latest, error] = [one.data, two.data, (current ?? two).data, one.error ?? two.error];
 	}
 	$effect(() => follow(() => void read()));
 
@@ -101,7 +105,10 @@
 {#if refused ?? error}<Note kind="bad">{errorMessage(refused ?? error)}</Note>{/if}
 {#if name && statement && partner}
 	<div>
-		<section><Statement of={statement} choose={(month) => route.set({ month })} judge={session.may('judge-commission') ? judge : undefined} /></section>
+		<section>
+			{#if waitsIn && waitsIn !== statement.month}<Note title={w().waiting(latest?.undecided ?? 0)}><a href="/customers/partners/{name}?month={waitsIn}">{w().review}</a></Note>{/if}
+			<Statement of={statement} choose={(month) => route.set({ month })} judge={session.may('judge-commission') ? judge : undefined} />
+		</section>
 		<aside>
 			{#if due && session.may('pay-partner')}
 				<Button kind="main" onclick={() => (asking = 'pay')}>{w().pay(due)}</Button>

@@ -9,4 +9,11 @@ interface Invitation {
 }
 
 export const recallInvitation = (): Invitation => recall<Invitation>('invitation', { tier: 'key' });
-export const keepInvitation = (invitation: Invitation | undefined): void => keep('invitation', invitation);
+export const keepInvitation = (invitation: Invitation): void => keep('invitation', invitation);
+
+/** Returns the text that was put aside for a tier, once. */
+export function takeInvitation(tier: Tier): string | undefined {
+	const kept = recallInvitation();
+	keep('invitation', undefined);
+	return kept.tier === tier ? kept.text : undefined;
+}

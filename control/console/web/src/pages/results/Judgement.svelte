@@ -111,7 +111,8 @@
 
 <section class="answer">
 	<h2>{answer}</h2>
-	{#if goal}<p class="soft">{sentences(w().soFar(goal), !goal.on && !goal.over && !goal.expected && w().tooEarly, !goal.on && !!goal.daily && w().needs(goal.daily, goal.of))}</p><Goal {goal} part={own} />{/if}
+	{#if goal}<p class="soft">{sentences(w().soFar(goal), !goal.on && !!goal.early && !r.starts && w().tooEarly, !goal.on && !!goal.daily && w().needs(goal.daily, goal.of))}</p><Goal {goal} part={own} />{/if}
+	{#if r.starts}<p class="soft">{w().untilStart(day(r.starts))}</p>{/if}
 	{#if r.steps?.length && !shared}<a class="way" href="#next" target="_self">{w().things(r.steps.length)}</a>{/if}
 </section>
 

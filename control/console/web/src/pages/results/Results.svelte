@@ -14,7 +14,7 @@
 	import { settingsWords } from '../settings/words';
 	import Campaign from './Campaign.svelte';
 	import Figures from './Figures.svelte';
-	import { stageOf, todayOf } from './stage';
+	import { stageOf, type Stage } from './stage';
 	import { resultsWords as w } from './words';
 
 	/** The results of a campaign, of the links in the address, or of everything. */
@@ -23,11 +23,9 @@
 	let campaigns: Schemas['CampaignBody'][] = $state.raw([]);
 	let error: unknown = $state.raw();
 	let editing = $state(false);
-	/** In the time zone of the figures; empty until they are there. */
-	let today = $state('');
+	let stage: Stage | undefined = $state();
 	let removing = $state(false);
 	const now = $derived(campaigns.find((c) => c.name === name));
-	const stage = $derived(now && today ? stageOf(now, today) : undefined);
 	const [link, tag, space] = $derived([route.query.getAll('link'), route.query.get('tag') ?? '', route.query.get('space') ?? '']);
 	const of = $derived(name ? { saved: name } : link.length ? { link } : tag ? { tag } : space ? { space } : {});
 	/** The tag that makes links count for the campaign; empty: something else does. */
@@ -65,7 +63,7 @@
 
 <header>
 	<h1>{#if title}<a class="soft" href="/results">{w().title}</a> <span class="soft">/&nbsp;</span>{/if}{escapeControls(title || w().title)}</h1>
-	{#if stage}<State kind={stage}>{w().stages[stage]}</State>{/if}
+	{#if now && stage}<State kind={stage}>{w().stages[stage]}</State>{/if}
 	{#if now?.start || now?.end}<span class="soft">{now.start ? day(now.start) : ''} – {now.end ? day(now.end) : ''}</span>{/if}
 	{#if name && session.may('put-campaign')}<span class="tools"><Button kind="bare" onclick={() => (editing = true)}>{w().edit}</Button><Button kind="bare" icon="trash" label={w().remove} onclick={() => (removing = true)} /></span>{/if}
 	{#if !title && session.seesAll}<a class="tools touch" href="/numbers/missing">{w().missing}</a>{/if}
@@ -78,13 +76,12 @@
 		{#if session.may('put-campaign')}<Button kind="bare" icon="plus" onclick={() => (editing = true)}>{w().create}</Button>{/if}
 	</nav>
 {/if}
-{#if stage === 'soon'}<p class="soft">{w().untilStart}</p>{/if}
 {#if marked && session.may('create-link')}
 	<p class="soft">{w().counts(escapeControls(marked))} <a href="/new?{new URLSearchParams({ tag: marked, ...(now?.goal === 'orders' ? { orders: '1' } : {}) })}">{w().addNew}</a> · <a href="/links?{new URLSearchParams({ add: marked })}">{w().addOld}</a></p>
 {/if}
 {#if told.length}<p class="soft">{w().reportsTo} <a href="/settings/webhooks">{told.map((h) => h.name).join(', ')}</a> <Button kind="bare" onclick={send}>{w().sendNow}</Button></p>{/if}
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-{#key JSON.stringify(of)}<Figures {of} onread={(results) => (today = results ? todayOf(results) : '')} />{/key}
+{#key JSON.stringify(of)}<Figures {of} onread={(results) => (stage = results && stageOf(results))} />{/key}
 
 {#if removing}<DeleteDialog title={settingsWords().removeAsk(escapeControls(title))} how={w().removeHow} onyes={remove} onclose={() => (removing = false)} />{/if}
 {#if editing}<Campaign campaign={now} of={tag} {campaigns} done={(made, sells) => { editing = false; void list(); if (made) route.go(`/results/${made}${sells ? '?connect=1' : ''}`); }} />{/if}

@@ -52,7 +52,7 @@
 	<header class="second"><span>{escapeControls(page?.from ?? '')}</span><span>{w().readOnly}</span></header>
 	{#if page && results}
 		<h1>{escapeControls(results.title) || w().title}</h1>
-		{#if results.ends}<p class="soft">{day(results.from)} – {day(results.ends)}</p>{/if}
+		{#if results.ends}<p class="soft">{day(results.starts ?? results.from)} – {day(results.ends)}</p>{/if}
 		<Judgement {results} shared />
 		{#if page.until}<p class="hint">{w().ends(lastDay(page.until))}</p>{/if}
 	{:else if status === 401 || status === 429}

@@ -47,8 +47,8 @@
 		<ul>
 			{#each affected.slice(0, rows) as a (a)}
 				<li>
-					<Glyph id={a.who} kind={a.who === 'bot' ? 'crawler' : 'app'} size={20} /><span>{a.who ? escapeControls(catalog.name(a.who)) : w().unknownVisitors}</span><strong>{number(a.visits)}</strong>
-					<span class="second change">{outcome(a.before)} → <b class={{ after: a.after === 'deny' || a.after === 'route' }}>{outcome(a.after)}</b></span>
+					<Glyph id={a.who} size={20} /><span>{a.who ? escapeControls(catalog.name(a.who)) : w().unknownVisitors}</span><strong>{number(a.visits)}</strong>
+					<span class="second change">{outcome(a.before)} → <b class="after">{outcome(a.after)}</b></span>
 				</li>
 			{/each}
 			{#if others}<li><Glyph id="more" size={20} /><span>{w().otherVisitors}</span><strong>{number(others)}</strong></li>{/if}

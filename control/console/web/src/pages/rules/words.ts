@@ -51,7 +51,7 @@ export const rulesWords = words({
 		divertsHow: (v: number) => `Based on recent visits by people, version ${v} would refuse these visitors or send them to another address.`,
 		refuses: (v: number, n: number, of: number) => `Version ${v} would refuse ${number(n)} of ${number(of)} known browsers and apps`,
 		refusesHow: 'There are too few recent visits to tell how many visitors that would be.',
-		outcomes: { pass: 'opens', allow: 'let through', deny: 'refused', guide: 'asked to use a browser', route: 'sent elsewhere', broken: 'the rules fail' } as Record<string, string>,
+		outcomes: { pass: 'redirected as usual', allow: 'let through', deny: 'refused', guide: 'asked to use a browser', route: 'sent elsewhere', broken: 'rule error' } as Record<string, string>,
 		unknownVisitors: 'Unknown', otherVisitors: 'Others',
 		blamed: 'Most of them by this rule:',
 		uncertain: (v: number) => `Version ${v} may be a mistake`,

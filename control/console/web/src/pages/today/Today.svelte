@@ -56,8 +56,8 @@
 		groups = care.data?.groups ?? groups;
 		weeks = programme.data?.weeks ?? weeks;
 		codes = live.data?.live_codes ?? codes;
-		error = care.error ?? programme.error ?? live.error;
-		loaded = !error;
+		loaded = !(care.error ?? programme.error ?? live.error);
+		error = care.error ?? programme.error ?? live.error ?? owed?.error;
 		sending = sending && { ...sending, ...sameEntry(weeks, sending) };
 		if (session.may('get-click-totals')) {
 			const day = (ago: number) => ({ from: dayAgo(ago), to: dayAgo(ago) });
@@ -151,7 +151,7 @@
 					{#each undecided as p, i (p.partner)}
 						<li>
 							<div><strong>{escapeControls(p.title)}</strong><br /><span class="warn">{partnerWords().waiting(p.undecided ?? 0)}</span></div>
-							<Button kind={first === 'partner' && i === 0 ? 'main' : 'tool'} href="/customers/partners/{p.partner}?month={p.undecided_from}">{w().review}</Button>
+							<Button kind={first === 'partner' && i === 0 ? 'main' : 'tool'} href="/customers/partners/{p.partner}?month={p.undecided_from}">{partnerWords().review}</Button>
 						</li>
 					{/each}
 				</ul>

@@ -11,7 +11,7 @@ export const todayWords = words({
 	en: {
 		title: 'Today', date: (day: string, weekday: string) => `${weekday}, ${day}`, left: (n: number) => (n === 1 ? '1 thing left' : `${n} things left`),
 		posts: 'Post in your groups', send: 'Send', post: (post: Post) => (post.skipped ? 'Skipped today' : `Sent at ${at(post)}`) + (by(post, '') && ` by ${by(post, '')}`), others: (n: number) => (n === 1 ? '1 other group' : `${n} other groups`), noPost: 'Nothing is planned for today.', plan: 'Plan the week',
-		codes: 'Replace group codes', quiet: 'Quiet groups', wake: 'Send a post', see: 'See suggestions', commissions: 'Partners’ commissions', review: 'Review',
+		codes: 'Replace group codes', quiet: 'Quiet groups', wake: 'Send a post', see: 'See suggestions', commissions: 'Partners’ commissions',
 		done: 'All done for today', yesterday: 'Yesterday', visits: (n: string) => `${n} visits`, change: (change: string, day: string) => `${change} compared with the ${day} before`,
 		best: (name: string, n: number) => `Most visits came from ${name}: ${number(n)}.`, next: 'Next',
 		sendTo: (name: string) => `Send to ${name}`, copied: 'Text copied, including this group’s own link.', uncopied: 'Copy this text:',
@@ -21,7 +21,7 @@ export const todayWords = words({
 	zh: {
 		title: '今天', date: (day: string, weekday: string) => `${day} ${weekday}`, left: (n: number) => `还有 ${n} 件事`,
 		posts: '发到群里', send: '去发', post: (post: Post) => by(post, ' ') + (post.skipped ? '今天不发' : `${at(post)} 已发`), others: (n: number) => `还有 ${n} 个群也可以发`, noPost: '今天没有排期。', plan: '去排期',
-		codes: '更换群码', quiet: '唤醒沉默群', wake: '去唤醒', see: '看看怎么办', commissions: '核对佣金', review: '去核对',
+		codes: '更换群码', quiet: '唤醒沉默群', wake: '去唤醒', see: '看看怎么办', commissions: '核对佣金',
 		done: '今天的事都做完了', yesterday: '昨天', visits: (n: string) => `${n} 次访问`, change: (change: string, day: string) => `${change} 比上${day}`,
 		best: (name: string, n: number) => `${name}带来的访问最多，有 ${number(n)} 次。`, next: '接下来',
 		sendTo: (name: string) => `发到${name}`, copied: '文案已复制，链接是这个群专用的。', uncopied: '复制这段文案：',
