@@ -206,6 +206,8 @@ func operate(t *testing.T, _ *system, p *page) {
 	if after := p.value(asked); after != before {
 		t.Errorf("the log was requested %s times, and %s times a moment later", before, after)
 	}
+	p.fill("Filter by person, link or action|按人、短链或操作筛选", "EXAMPLE.com")
+	p.await("a record by a part of what it shows", `location.search.includes('EXAMPLE') && [...document.querySelectorAll('main ol li')].map((e) => e.innerText.includes('example.com')).join() === 'true'`)
 
 	p.goTo("/settings")
 	p.press("Add a domain|添加域名")

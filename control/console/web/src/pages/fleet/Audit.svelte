@@ -26,15 +26,22 @@
 	let turn = 0;
 
 	const title = (r: Schemas['AuditRecord']) => operationName(r.operation ?? r.entities?.[0]?.action ?? '');
+	const author = (r: Schemas['AuditRecord']) => `${who(r.actor, r.actor_name ?? r.token) || r.actor}${r.address ? ` · ${r.address}` : ''}`;
+	const says = (r: Schemas['AuditRecord'], q: string) =>
+		[title(r), author(r), ...(r.entities ?? []).flatMap((e) => [e.name ?? '', sumUp(e.summary ?? '')])].some((text) => text.toLowerCase().includes(q.toLowerCase()));
 
-	async function read(replace: boolean) {
+	/** The server knows no person or thing with exactly this name, so the page looks through what it would show. */
+	let byText = false;
+
+	async function read(replace: boolean, text = !replace && byText) {
 		const mine = ++turn;
 		const q = asked.trim();
+		byText = text;
 		busy = true;
 		let found: Schemas['AuditRecord'][] = [];
 		for (let i = 0; i < maxShortPages && found.length < 25; i++) {
 			const from: string | undefined = replace && i === 0 ? undefined : cursor;
-			const query = { limit: 50, ...(from ? { cursor: from } : {}), ...(q ? (/[./]/.test(q) ? { entity: q } : { token: q }) : {}) };
+			const query = { limit: byText ? 500 : 50, ...(from ? { cursor: from } : {}), ...(q && !byText ? (/[./]/.test(q) ? { entity: q } : { token: q }) : {}) };
 			const answer = await settle(api.GET('/v1/audit', { params: { query } }));
 			if (mine !== turn) {
 				return;
@@ -43,12 +50,15 @@
 			if (!answer.data) {
 				break;
 			}
-			found = [...found, ...(answer.data.records ?? [])];
+			found = [...found, ...(answer.data.records ?? []).filter((r) => !byText || says(r, q))];
 			cursor = answer.data.next_cursor;
 			whole = !cursor;
 			if (whole) {
 				break;
 			}
+		}
+		if (replace && q && !byText && !found.length && !error) {
+			return read(true, true);
 		}
 		records = replace ? found : [...records, ...found];
 		busy = false;
@@ -92,13 +102,13 @@
 				{/each}
 				{#if (record.entities?.length ?? 0) + (record.more ?? 0) > 3}<p class="second">{w().andMore((record.entities?.length ?? 0) + (record.more ?? 0) - 3)}</p>{/if}
 			</div>
-			<span class="soft who">{who(record.actor, record.actor_name ?? record.token) || record.actor}{record.address ? ` · ${record.address}` : ''}</span>
+			<span class="soft who">{author(record)}</span>
 			<span class="soft whole">{moment(record.time)}</span>
 		</li>
 	{/each}
 </ol>
-{#if !records.length && !busy && !error}<Empty title={w().none} />{/if}
-{#if !whole && records.length}<div class="more"><Button {busy} onclick={() => read(false)}>{w().more}</Button></div>{/if}
+{#if !records.length && whole && !busy && !error}<Empty title={w().none} />{/if}
+{#if !whole && (records.length || (cursor && !busy))}<div class="more"><Button {busy} onclick={() => read(false)}>{w().more}</Button></div>{/if}
 
 <style>
 	header {
