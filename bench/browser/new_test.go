@@ -110,6 +110,12 @@ func manyLinks(t *testing.T, s *system, p *page) {
 
 	p.goTo("/")
 	p.focus("URL", `suodi.field('URL|网址')`)
+	p.paste("https://weixin.qq.com/g/AwYAAL1\nhttps://weixin.qq.com/g/AwYAAL2") // which are not created
+	p.await("a live code for each group", `document.querySelectorAll('li a[href^="/groups?new="]').length === 2`)
+	p.press("Cancel|取消")
+
+	p.goTo("/")
+	p.focus("URL", `suodi.field('URL|网址')`)
 	p.paste("https://shop.example.com/all\nstation\nlibrary\nmuseum\ncinema\nharbour\nschool\nmagazine\nradio")
 	p.sees("One link for each of 8 channels|8 个渠道")
 	p.await("the end of the list", `(scrollTo(0, 1e6), scrollY > 0)`)

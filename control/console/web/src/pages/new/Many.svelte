@@ -4,7 +4,9 @@
 	import { fieldError, errorMessage, hasError } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { network } from '../../app/network.svelte';
-	import { withoutScheme, catalog } from '../../catalog/catalog.svelte';
+	import { withoutScheme, catalog, onlyHere } from '../../catalog/catalog.svelte';
+	import { session } from '../../app/session.svelte';
+	import { describe, joins, meaningOf } from '../../catalog/meaning';
 	import Tiles, { popularApps } from '../../catalog/Tiles.svelte';
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
@@ -15,7 +17,7 @@
 	import { escapeControls, listed, sentences } from '../../text/format';
 	import { saveFile } from '../links/file';
 	import { linksWords } from '../links/words';
-	import { flaw, type Row } from './address';
+	import { complete, flaw, type Row } from './address';
 	import type { Form } from './form.svelte';
 	import { manyWords as w } from './manyWords';
 	import More from './More.svelte';
@@ -124,6 +126,7 @@
 			{#each ['sheets', 'codes'] as const as file (file)}<Button icon="download" onclick={() => saveFile(file, made)}>{linksWords().file[file]}</Button>{/each}
 			{#if !left.length}<Button onclick={onend}>{w().another}</Button>{/if}
 		</div>
+		{#if onlyHere(made[0]?.short_url ?? '')}<Note>{n().localOnly}</Note>{/if}
 		<ul>
 			{#each made.slice(0, maxRendered) as link (link.id)}
 				<li><div><strong>{escapeControls(withoutScheme(link.short_url))}</strong><span class="second clip">{escapeControls(link.title || link.url)}</span></div><CopyButton text={link.short_url} kind="bare" alone /></li>
@@ -138,12 +141,14 @@
 		<ul>
 			{#each shown as row, i (i)}
 				{@const problem = wrong(row)}
+				{@const meaning = meaningOf(complete(row.url))}
 				<li>
 					<div>
 						<label>/<input aria-label={w().ending} bind:value={row.slug} placeholder={w().auto} oninput={() => delete row.refused} /></label>
 						<input class="url" aria-label={w().url} bind:value={row.url} oninput={() => delete row.refused} />
 						{#if row.title || row.channel}<span class="second">{row.title || row.channel}</span>{/if}
-						{#if problem}<span class="bad">{problem}</span>{/if}
+						{#if problem}<span class="bad">{problem}</span>
+						{:else if joins(meaning) && session.may('create-live-code')}<Note title={describe(meaning)}>{n().groupHow} <a class="way" href="/groups?{new URLSearchParams({ new: complete(row.url) })}">{n().makeLive}</a></Note>{/if}
 					</div>
 					<span class={problem ? 'bad' : 'way'}><Icon name={problem ? 'warning' : 'check'} /></span>
 				</li>
@@ -171,7 +176,7 @@
 		flex-wrap: wrap;
 		align-items: center;
 		gap: 0.75rem;
-		margin-top: 0.75rem;
+		margin-block: 0.75rem;
 	}
 	.posters {
 		margin-top: 0.5rem;
