@@ -13,6 +13,7 @@ import (
 
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"suodi/control/await"
 )
@@ -25,6 +26,7 @@ func slips(t *testing.T, s *system, p *page) {
 	outdated(t, s, p)
 	misprint(t, s, p)
 	deletedMeanwhile(s, p)
+	enterOnTag(s, p)
 	wrongLogo(t, p)
 	takenNames(t, s, p)
 	limitedToken(t, s, p)
@@ -102,6 +104,22 @@ func deletedMeanwhile(s *system, p *page) {
 	s.send("DELETE", "/v1/links/127.0.0.1/leaves", "")
 	p.click("the link", `document.querySelector('a[href$="/leaves"]')`)
 	p.sees("Link not found")
+}
+
+// enterOnTag adds a link to a campaign with the Enter key, which must not remove the campaign's tag.
+func enterOnTag(s *system, p *page) {
+	s.ask("POST", "/v1/links", `{"slug":"joins","url":"https://example.org/"}`)
+	p.goTo("/links?add=spring")
+	p.sees("joins")
+	p.press("Select") // as phones do it
+	p.press("Select joins")
+	p.click("Tag", `document.querySelector('.tray .verbs button')`)
+	p.await("the field", `document.activeElement.matches('dialog input')`)
+	p.run(chromedp.KeyEvent(kb.Enter))
+	p.sees("1 link will change")
+	p.press("Remove spring")
+	p.press("Show the changes")
+	p.sees("Enter a tag")
 }
 
 // wrongLogo chooses a file that is not a picture for the middle of a QR code.

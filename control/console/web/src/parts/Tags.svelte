@@ -5,8 +5,8 @@
 	import Icon from './Icon.svelte';
 
 	/** A list of tags. A click removes one; Enter, a comma or leaving the field adds one. With known,
-	 * the tags of existing links are suggested. */
-	let { label, value = $bindable(), placeholder = '', known = true }: { label: string; value: string[]; placeholder?: string; known?: boolean } = $props();
+	 * the tags of existing links are suggested. First in a dialog, it needs autofocus: otherwise Enter would remove a tag. */
+	let { label, value = $bindable(), placeholder = '', known = true, autofocus = false }: { label: string; value: string[]; placeholder?: string; known?: boolean; autofocus?: boolean } = $props();
 
 	const w = words({ en: { remove: (tag: string) => `Remove ${tag}` }, zh: { remove: (tag: string) => `去掉 ${tag}` } });
 	const id = $props.id();
@@ -51,7 +51,8 @@
 		{#each tags as tag (tag)}
 			<button type="button" aria-label={w().remove(tag)} onclick={() => (value = value.filter((t) => t !== tag))}>{escapeControls(tag)}<Icon name="close" size={14} /></button>
 		{/each}
-		<input {id} list={known ? `${id}-known` : undefined} {placeholder} bind:value={typed} oninput={chosen} autocomplete="off" autocorrect="off" spellcheck="false" enterkeyhint="done" onkeydown={keys} onfocus={() => (asked = true)} onblur={add} />
+		<!-- svelte-ignore a11y_autofocus -->
+		<input {id} {autofocus} list={known ? `${id}-known` : undefined} {placeholder} bind:value={typed} oninput={chosen} autocomplete="off" autocorrect="off" spellcheck="false" enterkeyhint="done" onkeydown={keys} onfocus={() => (asked = true)} onblur={add} />
 		{#if known && asked}<Suggestions id="{id}-known" of="tag" {typed} />{/if}
 	</div>
 </div>

@@ -41,7 +41,18 @@
 		busy = false;
 	}
 
-	const look = () => attempt(async () => void (shown = await preview(edit)));
+	async function look() {
+		error = verb === 'tag' && !inputs.add.length && !inputs.remove.length ? w().needsTag : verb === 'move' && !inputs.to.trim() ? w().needsDestination : undefined;
+		if (!error) {
+			await attempt(async () => void (shown = await preview(edit)));
+		}
+	}
+
+	function keys(event: KeyboardEvent) {
+		if (event.key === 'Enter' && event.target instanceof HTMLInputElement && !event.defaultPrevented && !event.isComposing) {
+			void look();
+		}
+	}
 
 	const change = () =>
 		attempt(async () => {
@@ -70,9 +81,10 @@
 	<p class="soft">{w().notice[verb]}</p>
 	{#if asks}
 		<!-- Any input makes the preview obsolete. -->
-		<div class="inputs" oninput={() => (shown = undefined)}>
+		<!-- svelte-ignore a11y_no_static_element_interactions -->
+		<div class="inputs" oninput={() => (shown = undefined)} onkeydown={keys}>
 			{#if verb === 'tag'}
-				<Tags label={w().addTags} bind:value={() => inputs.add, (value) => { inputs.add = value; shown = undefined; }} />
+				<Tags autofocus label={w().addTags} bind:value={() => inputs.add, (value) => { inputs.add = value; shown = undefined; }} />
 				<Tags label={w().removeTags} bind:value={() => inputs.remove, (value) => { inputs.remove = value; shown = undefined; }} />
 			{:else if verb === 'end'}
 				<Field label={w().endsOn} type="datetime-local" bind:value={inputs.end} />

@@ -148,7 +148,7 @@
 	<Filters {filter} />
 	<div class="order">
 		<span class="second phone" aria-hidden="true">{count}</span>
-		{#if session.may('edit-links')}<a class="soft desk" href="/links/edits">{w().edits}</a>{/if}
+		{#if session.may('edit-links')}<a class="soft touch" href="/links/edits">{w().edits}</a>{/if}
 		{#if list.links.length}
 			<span class="phone">
 				{#if session.may('edit-links')}<Button kind="bare" pressed={picking} onclick={() => (picking ? done() : (picking = true))}>{w().pick}</Button>{:else}<FileMenu onfile={make} />{/if}
@@ -233,7 +233,6 @@
 			display: block;
 		}
 		.actions,
-		.desk,
 		.phone ~ .second {
 			display: none;
 		}

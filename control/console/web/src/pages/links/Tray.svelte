@@ -22,7 +22,7 @@
 			<FileMenu {onfile} />
 			<span class="bad"><Button kind="bare" onclick={() => onverb('delete')}>{w().do.delete}</Button></span>
 		</div>
-	{:else}<a class="soft verbs" href="/links/edits">{w().edits}</a>{/if}
+	{/if}
 	<span class="second note">{w().see}</span>
 	<Button kind="bare" onclick={ondone}>{w().done} <Shortcut name="Esc" /></Button>
 </div>
@@ -85,9 +85,6 @@
 			align-items: center;
 			width: 100%;
 			min-height: var(--control);
-		}
-		a {
-			padding-inline: 0.5rem;
 		}
 		.verbs :global(svg) {
 			display: none;
