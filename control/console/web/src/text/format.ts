@@ -24,11 +24,17 @@ export const change = (now: number, before: number): number | undefined => (befo
 const noBreak = (text: string): string => [...text.replaceAll(' ', '\u00a0')].join(language.code === 'zh' ? '\u2060' : '');
 
 /** 24 March, or 3月24日; with the year unless it is the current one. */
-export function day(time: string | Date): string {
+export function day(time: string | Date, withYear = false): string {
 	const date = typeof time === 'string' && time.length === 10; // the same everywhere
-	const year = (date ? time : toField(time)).slice(0, 4) === toField(new Date()).slice(0, 4) ? {} : { year: 'numeric' as const };
+	const year = !withYear && (date ? time : toField(time)).slice(0, 4) === toField(new Date()).slice(0, 4) ? {} : { year: 'numeric' as const };
 	return noBreak(new Date(time).toLocaleDateString(locale(), { day: 'numeric', month: 'long', ...year, timeZone: date ? 'UTC' : language.zone }));
 }
+
+/** A name within a Chinese sentence, with spaces where it begins or ends with a Latin letter or a digit. */
+export const spaced = (name: string): string => name.replace(/^[!-~]/, ' $&').replace(/[!-~]$/, '$& ');
+
+/** From one date to another, either of which may be missing. Both have the year if it changes. */
+export const dayRange = (from = '', to = ''): string => [from, to].map((date) => date && day(date, !!from && !!to && from.slice(0, 4) !== to.slice(0, 4))).join(' – ');
 
 /** The last day of what ends at a time, such as midnight. */
 export const lastDay = (end: string): string => day(new Date(Date.parse(end) - 1));

@@ -13,7 +13,7 @@
 	import State from '../../parts/State.svelte';
 	import { day, escapeControls, number } from '../../text/format';
 	import { linkFrom, postOf, type Week } from '../week/week';
-	import { accessOf } from './groups';
+	import { accessOf, byName } from './groups';
 	import CopyDialog from './CopyDialog.svelte';
 	import Tabs from './Tabs.svelte';
 	import { careWords as w } from './words';
@@ -35,7 +35,7 @@
 
 	async function read() {
 		const [care, programme, live] = await Promise.all([settle(api.GET('/v1/care')), settle(api.GET('/v1/weeks')), settle(api.GET('/v1/live-codes'))]);
-		groups = care.data?.groups ?? groups;
+		groups = care.data ? byName(care.data.groups ?? []) : groups;
 		weeks = programme.data?.weeks ?? weeks;
 		codes = live.data?.live_codes ?? codes;
 		error = care.error ?? programme.error ?? live.error;

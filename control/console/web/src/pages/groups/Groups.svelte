@@ -14,7 +14,7 @@
 	import State from '../../parts/State.svelte';
 	import Code from './Code.svelte';
 	import FormDialog from './FormDialog.svelte';
-	import { isClosed, nameOf, type LiveCode, type Preset } from './groups';
+	import { byName, isClosed, type LiveCode, type Preset } from './groups';
 	import Kinds from './Kinds.svelte';
 	import NewCode from './NewCode.svelte';
 	import Tabs from './Tabs.svelte';
@@ -31,7 +31,7 @@
 	let urgent = $state(false);
 
 	const dues = (code: LiveCode) => (code.slots ?? []).filter((s) => s.due).length;
-	const open = $derived((codes ?? []).filter((c) => !isClosed(c) && (!urgent || dues(c))).sort((a, b) => nameOf(a).localeCompare(nameOf(b), undefined, { numeric: true })));
+	const open = $derived(byName(codes ?? []).filter((c) => !isClosed(c) && (!urgent || dues(c))));
 	const closed = $derived((codes ?? []).filter(isClosed));
 	const due = $derived((codes ?? []).reduce((n, c) => n + dues(c), 0));
 

@@ -27,14 +27,17 @@ export function accessOf(code: LiveCode): 'open' | 'paused' | 'closed' | 'banned
 /** Whether visitors cannot join its groups anymore. */
 export const isClosed = (code: LiveCode): boolean => ['closed', 'banned'].includes(accessOf(code));
 
-export const nameOf = (code: LiveCode): string => code.title || code.slug;
+export const nameOf = (code: Pick<LiveCode, 'title' | 'slug'>): string => code.title || code.slug;
+
+/** Live codes, or their groups, by the codes' names; the groups of one code stay in their order. */
+export const byName = <T extends Pick<LiveCode, 'title' | 'slug'>>(all: T[]): T[] => [...all].sort((a, b) => nameOf(a).localeCompare(nameOf(b), undefined, { numeric: true }));
 
 /** The address of the page that replaces a group's code. */
 export const slotPath = (code: Pick<LiveCode, 'domain' | 'slug'>, slot: Pick<Slot, 'id'>): string => `/groups/${code.domain}/${encodeURIComponent(code.slug)}/${slot.id}`;
 
 /** The groups that need a code, or a new one. */
 export const dueOf = (codes: LiveCode[]): { code: LiveCode; slot: Slot }[] =>
-	codes.filter((code) => accessOf(code) === 'open').flatMap((code) => (code.slots ?? []).filter((slot) => slot.due).map((slot) => ({ code, slot })));
+	byName(codes).filter((code) => accessOf(code) === 'open').flatMap((code) => (code.slots ?? []).filter((slot) => slot.due).map((slot) => ({ code, slot })));
 
 /** Undoes the change of a live code that produced an ETag, unless it has changed since. Returns the
  * error, if any. */

@@ -1,3 +1,4 @@
+import { spaced } from '../../text/format';
 import { words } from '../../text/language.svelte';
 
 export const replaceWords = words({
@@ -46,7 +47,7 @@ export const replaceWords = words({
 		lost: 'This link has expired or is incomplete. Ask for a new one.',
 	},
 	zh: {
-		title: (name: string) => `换${name}${/[!-~]$/.test(name) ? ' ' : ''}的二维码`, add: (name: string) => `上传${name}${/[!-~]$/.test(name) ? ' ' : ''}的二维码`, full: '已满', shown: '名额已用完',
+		title: (name: string) => `换${spaced(name)}的二维码`, add: (name: string) => `上传${spaced(name)}的二维码`, full: '已满', shown: '名额已用完',
 		now: (when: string) => `现在这张 ${when} 停用。海报不用动。`,
 		over: (when: string) => `现在这张 ${when} 已停用。海报不用动。`,
 		stays: '海报不用动。',
@@ -56,7 +57,7 @@ export const replaceWords = words({
 		several: '一次选几张也可以，会按顺序用。',
 		only: '这个页面只能换这一个群的码。',
 		read: '识别成功',
-		used: (name: string) => `这是${name || '别的群'}正在用的码`, usedHow: '换上后，扫两张海报的人都会进同一个群。',
+		used: (name: string) => `这是${spaced(name) || '别的群'}正在用的码`, usedHow: '换上后，扫两张海报的人都会进同一个群。',
 		unlike: '不像是这个群的二维码。换上后，访客会把它当成群码来扫。', anyway: '仍要使用',
 		one: '图里只有一个码',
 		fresh: '和旧的不一样',

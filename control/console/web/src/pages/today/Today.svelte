@@ -12,7 +12,7 @@
 	import { day, escapeControls, moment, number, percent, weekday } from '../../text/format';
 	import { toField } from '../../text/local';
 	import { partnerWords } from '../customers/partnerWords';
-	import { accessOf, dueOf, slotPath, type LiveCode } from '../groups/groups';
+	import { accessOf, byName, dueOf, slotPath, type LiveCode } from '../groups/groups';
 	import { replaceWords } from '../groups/replaceWords';
 	import { careWords, groupWords } from '../groups/words';
 	import { top, totals } from '../numbers/stats';
@@ -53,7 +53,7 @@
 		const judges = session.may('list-commissions') && session.may('judge-commission');
 		const [care, programme, live, owed] = await Promise.all([settle(api.GET('/v1/care')), settle(api.GET('/v1/weeks')), settle(api.GET('/v1/live-codes')), judges ? settle(api.GET('/v1/commissions')) : undefined]);
 		undecided = owed?.data?.partners?.filter((p) => p.undecided) ?? undecided;
-		groups = care.data?.groups ?? groups;
+		groups = byName(care.data?.groups ?? groups);
 		weeks = programme.data?.weeks ?? weeks;
 		codes = live.data?.live_codes ?? codes;
 		loaded = !(care.error ?? programme.error ?? live.error);
@@ -97,13 +97,14 @@
 	{#if loaded}
 		<Road kind="steps" done={all - left} of={all} />
 		{#if !left}<h2 class="done">{w().done}</h2>{/if}
-		{#each entries as { week, entry, groups: to, others } (week.short_url + entry.entry)}
+		{#each entries as { week, entry, groups: to, others, empty } (week.short_url + entry.entry)}
 			<section>
 				<h2>{w().posts} <span class="second">{escapeControls(entry.title)} <span class="whole">{timeOf(entry)}</span></span></h2>
 				<p class="text">{escapeControls(postOf(entry, linkFrom(week.short_url, '')))}</p>
 				<ul>
 					{#each to as group, i (group.from)}{@render row(entry, group, () => send({ week, entry, groups: to, first: i }))}{/each}
 				</ul>
+				{#if empty}<p class="second soft">{w().empty(empty)}</p>{/if}
 				{#if others.length}
 					<details>
 						<summary>{w().others(others.length)}</summary>

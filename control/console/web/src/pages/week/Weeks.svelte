@@ -16,6 +16,7 @@
 	import Send from '../today/Send.svelte';
 	import { todayWords } from '../today/words';
 	import Edit from './Edit.svelte';
+	import { byName } from '../groups/groups';
 	import { groupsOf, postIn, sameEntry, timeOf, type Shown, type Week } from './week';
 	import { weekWords as w } from './words';
 
@@ -36,9 +37,12 @@
 
 	/** Groups where entries are posted, each with a link of its own. */
 	let groups: Schemas['CareBody'][] = $state.raw([]);
-	const firstTheirs = (week: Week) => Object.values(groupsOf(week, groups)).flat();
+	function firstTheirs(week: Week) {
+		const of = groupsOf(week, groups);
+		return [...of.groups, ...of.others];
+	}
 	if (session.may('list-care')) {
-		void settle(api.GET('/v1/care')).then(({ data }) => (groups = data?.groups ?? []));
+		void settle(api.GET('/v1/care')).then(({ data }) => (groups = byName(data?.groups ?? [])));
 	}
 
 	const today = (week: Week) => (week.entries ?? []).filter((e) => e.today);

@@ -64,9 +64,10 @@ export const timeOf = (e: Entry): string => e.hours?.replace('-', '–') ?? week
 export const linkFrom = (url: string, from: string): string => (from ? `${url}?from=${encodeURIComponent(from)}` : url);
 
 /** The groups that a week is for, and the others in which it can be posted. */
-export function groupsOf(week: Week, all: Group[]): { groups: Group[]; others: Group[] } {
+export function groupsOf(week: Week, all: Group[]): { groups: Group[]; others: Group[]; empty: number } {
 	const own = all.filter((g) => g.domain === week.domain && week.groups?.includes(g.from));
-	return { groups: own.filter((g) => week.for?.includes(g.from)), others: own.filter((g) => !week.for?.includes(g.from)) };
+	const empty = all.filter((g) => !own.includes(g) && own.some((o) => o.domain === g.domain && o.slug === g.slug)).length; // still waiting for their turn
+	return { groups: own.filter((g) => week.for?.includes(g.from)), others: own.filter((g) => !week.for?.includes(g.from)), empty };
 }
 
 /** What was done with an entry in a group today. */
