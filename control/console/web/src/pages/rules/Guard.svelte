@@ -6,7 +6,7 @@
 	import Field from '../../parts/Field.svelte';
 	import { escapeControls, number } from '../../text/format';
 	import type { Surprise } from './rules.svelte';
-	import { rulesWords as w } from './words';
+	import { outcome, rulesWords as w } from './words';
 
 	/** Asks before a version is put in force that would refuse or divert many visitors. */
 	interface Props {
@@ -34,7 +34,6 @@
 	const rows = 5;
 	const affected = $derived(forecast?.affected ?? []);
 	const others = $derived(affected.slice(rows).reduce((n, a) => n + a.visits, 0));
-	const outcome = (verdict: string) => w().outcomes[verdict] ?? w().outcomes.broken;
 	catalog.load();
 	const panel = (section: HTMLElement) => section.focus();
 </script>
@@ -121,7 +120,11 @@
 		min-width: 0;
 	}
 	form {
+		flex-wrap: wrap;
 		padding-top: 0.75rem;
 		border-top: 1px solid var(--line);
+	}
+	form > :global(:first-child) {
+		flex-basis: 14rem;
 	}
 </style>

@@ -1,11 +1,12 @@
 <script lang="ts">
 	import type { Schemas } from '../../api/client';
+	import { catalog } from '../../catalog/catalog.svelte';
 	import Glyph from '../../catalog/Glyph.svelte';
 	import Button from '../../parts/Button.svelte';
 	import { escapeControls } from '../../text/format';
 	import { recall, keep } from '../../app/draft';
 	import { visitors, visitorWords } from '../new/visitors';
-	import { rulesWords as w } from './words';
+	import { outcome, rulesWords as w } from './words';
 
 	interface Props {
 		/** The simulated visit; the page asks the API for the draft's verdict. */
@@ -87,7 +88,7 @@
 		{#if shown}
 			<ul>
 				{#each forecast.examples ?? [] as example, i (i)}
-					<li><strong>{escapeControls(example.before)} → {escapeControls(example.after)}</strong><span class="second">{escapeControls([example.platform, example.country].filter(Boolean).join(', '))}</span><span class="hint clip">{escapeControls(example.user_agent)}</span></li>
+					<li><strong>{escapeControls(outcome(example.before))} → {escapeControls(outcome(example.after))}</strong><span class="second">{escapeControls([catalog.name(example.platform), example.country !== 'ZZ' && example.country].filter(Boolean).join(', '))}</span><span class="hint clip">{escapeControls(example.user_agent)}</span></li>
 				{/each}
 			</ul>
 		{/if}

@@ -151,3 +151,9 @@ tests:
     visit: {user_agent: "Mozilla/5.0 (X11; Linux x86_64) Chrome/137.0.0.0", hour: 23}
     expect: pass
 `;
+
+/** What a decision such as "deny" or "route to https://…" means for a visitor. */
+export function outcome(decision: string): string {
+	const [verdict = '', , url] = decision.split(' ');
+	return [rulesWords().outcomes[verdict] ?? verdict, verdict === 'route' && url].filter(Boolean).join(' ');
+}
