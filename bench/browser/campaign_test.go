@@ -109,5 +109,5 @@ func campaign(t *testing.T, s *system, p *page) {
 	s.ask("PUT", "/v1/campaigns/summer", fmt.Sprintf(`{"tag":"tea","start":%q,"end":%q,"goal":"orders","target":95}`, in(5), in(14)))
 	p.goTo("/results/summer")
 	p.sees("Not started|未开始")
-	p.sees("0 so far. Reaching the goal will take 10 orders a day|每天需要 10 单")
+	p.sees("0 so far. Reaching the goal will take about 10 orders a day|每天大约需要 10 单")
 }

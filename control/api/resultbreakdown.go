@@ -107,7 +107,8 @@ func (j *judging) breakDown(ctx context.Context) error {
 			if e != nil {
 				e.correct(&row.People, &row.Bots)
 			}
-			if n := of(row.Count); n > 0 {
+			// An edge does not know the browser yet when it makes the id of its first click, but does when it counts it.
+			if n := of(row.Count); n > 0 || by == clicks.Browser && e != nil {
 				listed += n
 				portion := campaign.Portion{Value: row.Value, Name: names[by][row.Value], People: n}
 				if by == clicks.Bot && row.Value != without { // why it is taken for one

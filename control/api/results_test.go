@@ -214,6 +214,32 @@ func testResultsOfUnclicked(t *testing.T) {
 	n.do("GET", "/v1/results?days=7", "").want(200).is(2, "now", "orders").is("referrer", "breakdowns", 6, "by").is("-", "breakdowns", 6, "values", 0, "value").is(1, "breakdowns", 6, "values", 0, "orders")
 }
 
+// Visitors who were turned away count as clicks, so results say when they are many.
+func TestResultsOfRefused(t *testing.T) { onOneDay(t, testResultsOfRefused) }
+
+func testResultsOfRefused(t *testing.T) {
+	n := clicked(t)
+	results := func() *answer { return n.do("GET", "/v1/results?link=go.example.com/a&days=1", "").want(200) }
+	n.count(visit{domain: "go.example.com", slug: "a", people: 9, bots: 50, status: "403"})
+	results().is("[]", "steps")
+	n.count(visit{domain: "go.example.com", slug: "a", people: 53, status: "403"})
+	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").get("report"); !strings.Contains(fmt.Sprint(report), "62 visits were refused") {
+		t.Errorf("the report: %s", report)
+	}
+}
+
+// An order whose click's id does not name the browser is listed under an unknown one.
+func TestOrdersOfUnknownBrowser(t *testing.T) { onOneDay(t, testOrdersOfUnknownBrowser) }
+
+func testOrdersOfUnknownBrowser(t *testing.T) {
+	n := clicked(t)
+	n.do("POST", "/v1/links", `{"slug":"new","url":"https://example.org/"}`).want(201)
+	n.count(visit{domain: "go.example.com", slug: "new", people: 3, browser: "Chrome"})
+	n.do("POST", "/v1/conversions", `{"click":"`+n.clickID("new", 0, nil)+`"}`).want(201)
+	n.do("GET", "/v1/results?link=go.example.com/new&days=1", "").want(200).is("browser", "breakdowns", 9, "by").
+		is("-", "breakdowns", 9, "values", 1, "value").is(1, "breakdowns", 9, "values", 1, "orders")
+}
+
 // What comes before a campaign's first day does not count towards its goal.
 func TestGoalBeforeStart(t *testing.T) { onOneDay(t, testGoalBeforeStart) }
 
@@ -226,7 +252,7 @@ func testGoalBeforeStart(t *testing.T) {
 		return n.do("GET", "/v1/results?saved=spring", "").want(200).is(1, "now", "orders").is(true, "goal", "early")
 	}
 	results("2026-12-06").is("2026-12-06", "starts").is(0, "goal", "reached").is(19, "goal", "daily")
-	results("2026-12-01").is(nil, "starts").is(1, "goal", "reached").is(10, "goal", "daily")
+	results("2026-12-01").is(nil, "starts").is(1, "goal", "reached").is(9, "goal", "daily")
 }
 
 // Where people went in a week has the titles of its entries, unless the same route was something else in the meantime.

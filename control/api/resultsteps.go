@@ -3,7 +3,9 @@ package api
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -15,7 +17,7 @@ import (
 	"suodi/raftstore"
 )
 
-// next lists what to do, after the dead links: silent apps, links by which nobody came, and better destinations.
+// next lists what to do, after the dead links: refused visitors, silent apps, links by which nobody came, and better destinations.
 func (j *judging) next(ctx context.Context) error {
 	steps, domains := j.out.Steps, map[link.Domain]bool{}
 	today := dayIn(j.asked.at, j.asked.zone)
@@ -31,6 +33,13 @@ func (j *judging) next(ctx context.Context) error {
 			return err
 		}
 		steps = append(steps, silent...)
+	}
+	refused, err := j.refused(ctx)
+	if err != nil {
+		return err
+	}
+	if refused >= fewRefused && 10*refused >= j.out.Now.People {
+		steps = append(steps, campaign.Step{Kind: "refused", Visits: refused})
 	}
 	people := map[string][]uint64{} // who came through each link, by its kind
 	for _, p := range j.places {
@@ -60,12 +69,29 @@ func (j *judging) next(ctx context.Context) error {
 			steps = append(steps, campaign.Step{Kind: "winner", Domain: t.Domain, Slug: t.Slug, Title: t.Title, Target: t.Winner, Sure: t.Sure})
 		}
 	}
-	order := []string{"dead", "silent", "unseen", "winner"}
+	order := []string{"dead", "refused", "silent", "unseen", "winner"}
 	slices.SortFunc(steps, func(a, b campaign.Step) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), strings.Compare(a.Domain+a.Slug+a.Platform, b.Domain+b.Slug+b.Platform))
 	})
 	j.out.Steps = steps[:min(len(steps), maxSteps)]
 	return nil
+}
+
+// fewRefused is how many refused visits are worth a look, if they are at least a tenth of all.
+const fewRefused = 10
+
+// refused returns how many people were turned away: by a rule, a link's allowed apps or a block list.
+func (j *judging) refused(ctx context.Context) (uint64, error) {
+	top, err := j.asked.Most(ctx, j.r, clicks.Status, maxShares)
+	if err != nil {
+		return 0, err
+	}
+	for _, row := range top.Rows {
+		if row.Value == strconv.Itoa(http.StatusForbidden) {
+			return row.People, nil
+		}
+	}
+	return 0, nil
 }
 
 // overdue reports whether a link without clicks should have had some by now: after a day, or as soon as most links of its

@@ -29,6 +29,8 @@ type visit struct {
 	bots     int
 	bot      string // why they are taken for bots
 	country  string
+	status   string
+	browser  string
 	campaign string
 	missing  bool
 	platform string
@@ -57,7 +59,7 @@ func (n *node) count(visits ...visit) {
 			click := clicks.Click{Hour: hour, Missing: v.missing, Visitor: uint32(i)}
 			click.Values[clicks.Slug], click.Values[clicks.Country], click.Values[clicks.Campaign] = v.slug, v.country, v.campaign
 			click.Values[clicks.Platform], click.Values[clicks.Source], click.Values[clicks.Group] = v.platform, v.source, v.group
-			click.Values[clicks.Route] = v.route
+			click.Values[clicks.Route], click.Values[clicks.Status], click.Values[clicks.Browser] = v.route, v.status, v.browser
 			if i >= v.people {
 				click.Values[clicks.Bot] = cmp.Or(v.bot, "crawler")
 			}

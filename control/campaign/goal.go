@@ -13,7 +13,7 @@ type Goal struct {
 	Expected uint64 `json:"expected,omitempty" doc:"Number of clicks, orders or members expected by the last day at this pace; for a campaign without a last day, within a year. Absent: none have been counted yet, or it is too early to say."`
 	On       string `json:"on,omitempty" doc:"Day on which the target is or was reached, at this pace; absent: it will not be reached during the campaign, or within a year if the campaign has no last day."`
 	Early    bool   `json:"early,omitempty" doc:"Whether it is too early for a forecast."`
-	Daily    uint64 `json:"daily,omitempty" doc:"How many are needed on each remaining day, including today, to reach the target. Absent: it is reached, or the campaign is over or has no last day."`
+	Daily    uint64 `json:"daily,omitempty" doc:"About how many are needed on each remaining day, including today, to reach the target. Absent: next to none, or the campaign is over or has no last day."`
 	Over     bool   `json:"over" doc:"Whether the campaign has ended."`
 }
 
@@ -51,7 +51,7 @@ func Course(of string, target uint64, from time.Time, days []uint64, part float6
 // Spread works out what each of the remaining days must bring.
 func (g *Goal) Spread(days int) {
 	if days > 0 && g.Reached < g.Target {
-		g.Daily = (g.Target-g.Reached-1)/uint64(days) + 1
+		g.Daily = uint64(math.Round(float64(g.Target-g.Reached) / float64(days)))
 	}
 }
 

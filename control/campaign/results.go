@@ -96,7 +96,7 @@ type Day struct {
 
 // Step is something to be done.
 type Step struct {
-	Kind     string `json:"kind" enum:"dead,silent,unseen,winner" doc:"dead: a link's destination is gone. silent: visits from an app have stopped, which may be blocking the domain. unseen: nobody came through a link. winner: one destination in a split performs better."`
+	Kind     string `json:"kind" enum:"dead,refused,silent,unseen,winner" doc:"dead: a link's destination is gone. refused: many visitors were turned away. silent: visits from an app have stopped, which may be blocking the domain. unseen: nobody came through a link. winner: one destination in a split performs better."`
 	Domain   string `json:"domain"`
 	Slug     string `json:"slug,omitempty"`
 	Title    string `json:"title,omitempty" doc:"Title of the link."`
@@ -105,6 +105,7 @@ type Step struct {
 	English  string `json:"-"` // name of the app
 	Chinese  string `json:"-"`
 	Since    string `json:"since,omitempty" doc:"First day of the problem; with unseen, the last day on which somebody came (absent if nobody ever did)."`
+	Visits   uint64 `json:"visits,omitempty" doc:"With refused: how many of people's clicks were answered with 403."`
 	Target   string `json:"target,omitempty" doc:"Letter of the better destination."`
 	Sure     int    `json:"sure,omitempty" doc:"Confidence that it is better, in percent."`
 }

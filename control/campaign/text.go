@@ -254,6 +254,8 @@ func (w words) step(s Step) string {
 	switch s.Kind {
 	case "dead":
 		return w.say("记得换一下“%s”的网址，已经打不开了。", "Please give “%s” a new destination: its page is gone.", s.Title)
+	case "refused":
+		return w.say("有 %d 次访问被拒绝了，看看规则和短链的访问限制对不对。", "%d visits were refused. Please check the rules, and which apps the links allow.", s.Visits)
 	case "silent":
 		return w.say("%[2]s之后就没有来自 %[1]s 的访问了，可能域名被它拦截，先去看看。", "There have been no visits from %[1]s since %[2]s: it may be blocking the domain. Please check.", map[bool]string{true: s.Chinese, false: s.English}[w.chinese], w.day(s.Since))
 	case "unseen":

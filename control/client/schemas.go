@@ -1562,8 +1562,8 @@ type ForgottenInput struct {
 }
 
 type Goal struct {
-	// How many are needed on each remaining day, including today, to reach the target.
-	// Absent: it is reached, or the campaign is over or has no last day.
+	// About how many are needed on each remaining day, including today, to reach the
+	// target. Absent: next to none, or the campaign is over or has no last day.
 	Daily int `json:"daily,omitempty"`
 	// Whether it is too early for a forecast.
 	Early bool `json:"early,omitempty"`
@@ -4026,9 +4026,10 @@ type Statement struct {
 
 type Step struct {
 	Domain string `json:"domain"`
-	// dead: a link's destination is gone. silent: visits from an app have stopped, which
-	// may be blocking the domain. unseen: nobody came through a link. winner: one
-	// destination in a split performs better. One of dead, silent, unseen, winner.
+	// dead: a link's destination is gone. refused: many visitors were turned away. silent:
+	// visits from an app have stopped, which may be blocking the domain. unseen: nobody
+	// came through a link. winner: one destination in a split performs better. One of dead,
+	// refused, silent, unseen, winner.
 	Kind string `json:"kind"`
 	// Kind of the link, as in links.
 	Place string `json:"place,omitempty"`
@@ -4044,6 +4045,8 @@ type Step struct {
 	Target string `json:"target,omitempty"`
 	// Title of the link.
 	Title string `json:"title,omitempty"`
+	// With refused: how many of people's clicks were answered with 403.
+	Visits int `json:"visits,omitempty"`
 }
 
 type Sum struct {
