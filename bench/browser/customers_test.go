@@ -136,7 +136,7 @@ func customers(t *testing.T, s *system, p *page) {
 	if list := string(s.send("GET", "/v1/customers?limit=10000", "")); strings.Contains(list, "Sun") || strings.Contains(list, "1234567") {
 		t.Errorf("a phone number left the browser: %s", list)
 	}
-	p.press("给这 2 位写入群邀请")
+	p.press("邀请这 2 位进 VIP 群")
 	p.fill("要发的话", "老客专享：【链接】")
 	p.press("先建一个 VIP 群")
 	p.fill("群活码的名称", "老客小群")
@@ -169,7 +169,7 @@ func customers(t *testing.T, s *system, p *page) {
 	p.press("关闭")
 	own := regexp.MustCompile(`"(V\d+)","(http[^"]+)","([^"]+)"`)
 	var invited []string
-	for _, one := range []struct{ verb, slug, who string }{{"给这 5 位写问候", "hi", "V20 V21 V22 V23 V24"}, {"给这 2 位写入群邀请", "vip", "V00 V01"}} {
+	for _, one := range []struct{ verb, slug, who string }{{"给这 5 位写问候", "hi", "V20 V21 V22 V23 V24"}, {"邀请这 2 位进 VIP 群", "vip", "V00 V01"}} {
 		p.press(one.verb)
 		p.await("a link of the shop's own", fmt.Sprintf(`document.querySelector('dialog[open] select')?.value === %q && !document.querySelector('dialog[open] option[value=wang]')`, one.slug))
 		if one.slug == "hi" {

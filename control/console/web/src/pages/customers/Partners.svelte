@@ -17,7 +17,9 @@
 	import { common } from '../../text/common';
 	import { escapeControls, sentences } from '../../text/format';
 	import { follow } from '../numbers/stats';
+	import Connect from '../results/Connect.svelte';
 	import { all, money } from '../results/money';
+	import { resultsWords } from '../results/words';
 	import PartnerForm from './PartnerForm.svelte';
 	import PartnerLink from './PartnerLink.svelte';
 	import { partnerWords as w } from './partnerWords';
@@ -36,6 +38,7 @@
 	let latest: Schemas['StatementBody'] | undefined = $state.raw();
 	const waitsIn = $derived(session.may('judge-commission') && latest?.undecided_from);
 	let editing = $state(false);
+	let connecting = $state(false);
 	let linking = $state(false);
 	/** What cannot be undone, and is asked about first. */
 	let asking: 'pay' | 'remove' | undefined = $state();
@@ -116,6 +119,8 @@
 			{/if}
 			{#each statement.links ?? [] as l (l.url)}<p><a href={l.url}>{l.url.replace(/^https?:\/\//, '')}</a><br /><span class="second soft">{w().clicks(l.clicks, statement.links?.length === 1 ? statement.orders : undefined)}</span></p>{/each}
 			{#if session.may('create-link')}<Button icon="plus" onclick={() => (linking = true)}>{w().addLink}</Button>{/if}
+			<p class="second soft">{w().unconfirmed}</p>
+			<Button onclick={() => (connecting = true)}>{resultsWords().connect}</Button>
 		</aside>
 	</div>
 {:else if owed?.length && !name}
@@ -134,6 +139,7 @@
 		{#snippet actions()}<Button kind="bare" onclick={() => (asking = undefined)}>{common().cancel}</Button><Button kind="final" onclick={asking === 'pay' ? pay : remove}>{asking === 'pay' ? w().save : w().remove}</Button>{/snippet}
 	</Dialog>
 {/if}
+{#if connecting}<Connect links={[]} domain={partner?.domain} currency={statement?.lines?.[0]?.currency} done={() => (connecting = false)} />{/if}
 {#if linking && partner}<PartnerLink {partner} done={() => { linking = false; void read(); }} />{/if}
 {#if editing}<PartnerForm partner={name ? partner : undefined} done={(made) => { editing = false; if (made && !name) route.go(`/customers/partners/${made}`); else void read(); }} />{/if}
 

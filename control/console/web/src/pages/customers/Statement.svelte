@@ -43,7 +43,7 @@
 {@render children?.()}
 
 <h2>{w().lines}</h2>
-{#if judge && doubtful.length > 1}{@const orders = doubtful.map((l) => l.order)}<p class="ways"><span>{w().waiting(orders.length)}</span><Button onclick={() => judge(orders, true)}>{w().allCount}</Button><Button onclick={() => judge(orders, false)}>{w().allRejected}</Button></p>{/if}
+{#if judge && doubtful.length > 1}{@const orders = doubtful.map((l) => l.order)}<p class="ways all"><span>{w().waiting(orders.length)}</span><Button onclick={() => judge(orders, true)}>{w().allCount}</Button><Button onclick={() => judge(orders, false)}>{w().allRejected}</Button></p>{/if}
 <ul>
 	{#each of.lines ?? [] as l, i (i)}
 		<li>
@@ -92,6 +92,12 @@
 		align-items: center;
 		gap: 0.5rem;
 		margin-top: 0.5rem;
+	}
+	.all {
+		margin-bottom: 0.75rem;
+	}
+	.all span {
+		flex-basis: 100%;
 	}
 	button.row {
 		width: 100%;

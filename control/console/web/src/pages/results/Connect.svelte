@@ -1,5 +1,6 @@
 <script lang="ts">
 	import type { Schemas } from '../../api/client';
+	import { session } from '../../app/session.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
@@ -9,12 +10,13 @@
 	import { resultsWords as w } from './words';
 
 	/** How a shop reports orders, and which links brought them. Without links, it says how to choose those that lead there. */
-	let { links, done }: { links: Schemas['Place'][] | undefined; done: () => void } = $props();
+	let { links, domain, currency, done }: { links: Schemas['Place'][] | undefined; domain?: string | undefined; currency?: string | undefined; done: () => void } = $props();
 
-	const base = $derived(catalog.domains.find((d) => d.name === links?.[0]?.domain)?.base_url ?? catalog.main?.base_url ?? '');
+	catalog.load();
+	const base = $derived(catalog.domains.find((d) => d.name === (domain ?? links?.[0]?.domain))?.base_url ?? catalog.main?.base_url ?? '');
 	const steps = $derived<[string, string][]>([
 		[w().allPages, `<script src="${base}/.conversion.js"></${'script'}>`],
-		[w().afterOrder, `<script>suodi({order: '1001', value: 29.90, currency: 'EUR'})</${'script'}>`],
+		[w().afterOrder, `<script>suodi({order: '1001', value: 29.90, currency: '${currency || w().currency}'})</${'script'}>`],
 	]);
 </script>
 
@@ -23,6 +25,8 @@
 	{#if !links}<a href="/links">{w().choose}</a>{/if}
 	{#if links}<Unlinked {links} />{/if}
 	{#each steps as [title, code] (code)}<p class="title">{title}<CopyButton text={code} alone /></p><pre>{code}</pre>{/each}
+	<p class="second">{w().confirm}</p>
+	{#if session.may('import-conversions')}<a href="/customers">{w().importOrders}</a>{/if}
 	<a href="/docs#create-conversion" target="_blank">{w().otherWays}</a>
 	{#snippet actions()}<Button kind="main" onclick={done}>{common().close}</Button>{/snippet}
 </Dialog>

@@ -147,7 +147,7 @@
 {:else if !error}<Loading />{/if}
 
 {#if dialog === 'share'}<Share of={of.saved ? { campaign: of.saved } : domain ? { link: `${domain}/${slug}` } : of.tag ? { tag: of.tag } : { space: of.space ?? '' }} done={() => (dialog = undefined)} />{/if}
-{#if dialog === 'connect'}<Connect links={whole ? undefined : (results?.links ?? [])} done={() => (dialog = undefined)} />{/if}
+{#if dialog === 'connect'}<Connect links={whole ? undefined : (results?.links ?? [])} currency={results?.now.values?.[0]?.currency} done={() => (dialog = undefined)} />{/if}
 <Dialog open={dialog === 'report'} title={w().report} onclose={() => (dialog = undefined)}>
 	<p class="soft">{w().reportHelp}</p>
 	<pre>{results?.report}</pre>

@@ -12,6 +12,8 @@
 	const at = $derived(Math.min(1, goal.reached / goal.target));
 	/** The number of all would stand on that of the goal. */
 	const close = $derived(at > 0.8);
+	/** Labels that are closer than this would touch. */
+	const near = 0.08;
 	const mine = $derived(part === undefined ? at : Math.min(at, part / goal.target));
 	const road = $derived(
 		Array.from({ length: 2 * folds + 1 }, (_, i) => {
@@ -31,7 +33,7 @@
 		<path d={road} clip-path="url(#{id}-a)" /><path class="others" d={road} clip-path="url(#{id}-b)" /><path class="far" d={road} clip-path="url(#{id}-c)" />
 		<circle class={{ far: at < 1 }} cx={width - 9} cy="27" r="6.5" stroke-dasharray="none" />
 	</svg>
-	<p>{#if part !== undefined || at < 1}<b>{number(part ?? goal.reached)}</b>{/if}{#if part !== undefined && !close && at - mine > 0.08}<span style:left="{(100 * at).toFixed(1)}%">{number(goal.reached)}</span>{/if}<strong>{at === 1 || (part !== undefined && close) ? `${number(goal.reached)} / ` : ''}{number(goal.target)}</strong></p>
+	<p>{#if part !== undefined || at <= near}<b>{number(part ?? goal.reached)}</b>{/if}{#if !close && at - (part === undefined ? 0 : mine) > near}<span style:left="{(100 * at).toFixed(1)}%">{number(goal.reached)}</span>{/if}<strong>{close ? `${number(goal.reached)} / ` : ''}{number(goal.target)}</strong></p>
 </div>
 
 <style>

@@ -70,8 +70,6 @@
 
 	const first = ['os', 'platform', 'country', 'region', 'source', 'referrer', 'weekday'];
 	const none = '-';
-	/** Whether a shop has reported orders, as far as these figures tell: a filter, or a quiet day, can leave none. */
-	const reported = $derived(filtered || r.now.orders + r.before.orders + (goal?.of === 'orders' ? goal.reached : 0) > 0);
 	let showBots = $state(false);
 	async function toggleBots() {
 		showBots = !showBots;
@@ -101,9 +99,9 @@
 	}
 </script>
 
-{#snippet figure(title: string, n: number, before = 0)}
+{#snippet figure(title: string, n: number, before = 0, unconfirmed = 0)}
 	{@const more = growth(n, before)}
-	<div><dt>{title}</dt><dd>{number(n)}</dd><dd class="second">{#if more}<b class:up={more > 0}>{more > 0 ? '+' : ''}{percent(more)}</b>{' · '}{/if}{before ? labelled(than, number(before)) : ''}</dd></div>
+	<div><dt>{title}</dt><dd>{number(n)}</dd><dd class="second">{#if more}<b class:up={more > 0}>{more > 0 ? '+' : ''}{percent(more)}</b>{' · '}{/if}{before ? labelled(than, number(before)) : ''}</dd>{#if unconfirmed}<dd class="second">{#if connect}<button type="button" onclick={connect}>{w().unconfirmed(unconfirmed)}</button>{:else}{w().unconfirmed(unconfirmed)}{/if}</dd>{/if}</div>
 {/snippet}
 {#snippet column(of: Figure, text: string, desk = false)}
 	<th class={{ desk }} aria-sort={main === of ? 'descending' : undefined}>{#if sells}<button type="button" onclick={() => (by = main !== of ? of : of === 'people' ? 'orders' : 'people')}>{text}{main === of ? ' ↓' : ''}</button>{:else}{text}{/if}</th>
@@ -118,15 +116,15 @@
 
 <dl class="keys">
 	{#if sells}
-		{@render figure(w().orders, r.now.orders, r.before.orders)}
-		{#if priced}<div><dt>{w().value}</dt><dd>{all(r.now.values)}</dd><dd class="second">{r.now.unconfirmed ? w().unconfirmed(r.now.unconfirmed) : r.before.values?.length ? labelled(than, all(r.before.values)) : ''}</dd></div>{/if}
+		{@render figure(w().orders, r.now.orders, r.before.orders, r.now.unconfirmed)}
+		{#if priced}<div><dt>{w().value}</dt><dd>{all(r.now.values)}</dd><dd class="second">{r.before.values?.length ? labelled(than, all(r.before.values)) : ''}</dd></div>{/if}
 		{#if r.now.values?.length === 1 && r.now.values[0] && r.now.people && (r.name || one)}<!-- of everything, many orders came from no click --><div><dt>{w().perClick}</dt><dd>{money({ ...r.now.values[0], amount: r.now.values[0].amount / r.now.people }, true)}</dd></div>{/if}
 	{/if}
 	{@render figure(w().people, r.now.people, r.before.people)}
 	{#if r.now.visitors && hidesVisitors(r)}
 		{#if !shared}<div><dt>{r.days?.length === 1 ? w().visitors : w().average}</dt><dd class="soft">{number(r.now.visitors)}</dd><dd class="second">{w().hints.visitors_hidden?.[0]}</dd></div>{/if}
 	{:else if r.now.visitors || !r.now.people}{@render figure(r.days?.length === 1 ? w().visitors : w().average, r.now.visitors ?? 0, r.before.visitors)}{/if}
-	{#if connect && ((!reported && (sells || !goal)) || (sells && r.name && links.some((l) => l.unlinked)))}<div><dt>{w().shop}</dt><dd class="second"><button type="button" onclick={connect}>{w().connect}</button></dd></div>{/if}
+	{#if connect && (sells || !goal)}<div><dt>{w().shop}</dt><dd class="second"><button type="button" onclick={connect}>{w().connect}</button></dd></div>{/if}
 	{#if r.imported_clicks}<div><dt>{w().imported}</dt><dd class="soft">{number(r.imported_clicks)}</dd><dd class="second">{w().importedHelp}</dd></div>{/if}
 	{#if r.minutes_to_order !== undefined}<div><dt>{w().delay}</dt><dd>{w().minutes(r.minutes_to_order)}</dd><dd class="second">{w().half}</dd></div>{/if}
 	{#if !shared}<div class="end"><dt>{w().bots}</dt><dd class="soft">{number(r.now.bots)}</dd>{#if r.now.bots}<dd class="second"><button type="button" class="touch" aria-pressed={showBots} onclick={toggleBots}>{w().whichBots}</button></dd>{/if}</div>{/if}
@@ -252,6 +250,7 @@
 		padding: 0;
 		border: 0;
 		background: none;
+		text-align: start;
 		text-decoration: underline;
 	}
 	.up {

@@ -8,7 +8,7 @@
 	import Button from '../../parts/Button.svelte';
 	import Note from '../../parts/Note.svelte';
 	import State from '../../parts/State.svelte';
-	import { day, escapeControls } from '../../text/format';
+	import { dayRange, escapeControls } from '../../text/format';
 	import TagFilter from '../links/TagFilter.svelte';
 	import DeleteDialog from '../settings/DeleteDialog.svelte';
 	import { settingsWords } from '../settings/words';
@@ -64,7 +64,7 @@
 <header>
 	<h1>{#if title}<a class="soft" href="/results">{w().title}</a> <span class="soft">/&nbsp;</span>{/if}{escapeControls(title || w().title)}</h1>
 	{#if now && stage}<State kind={stage}>{w().stages[stage]}</State>{/if}
-	{#if now?.start || now?.end}<span class="soft">{now.start ? day(now.start) : ''} – {now.end ? day(now.end) : ''}</span>{/if}
+	{#if now?.start || now?.end}<span class="soft">{dayRange(now.start, now.end)}</span>{/if}
 	{#if name && session.may('put-campaign')}<span class="tools"><Button kind="bare" onclick={() => (editing = true)}>{w().edit}</Button><Button kind="bare" icon="trash" label={w().remove} onclick={() => (removing = true)} /></span>{/if}
 	{#if !title && session.seesAll}<a class="tools touch" href="/numbers/missing">{w().missing}</a>{/if}
 	{#if !title && session.may('get-tiers')}<a class="touch" href="/customers">{w().customers}</a>{/if}

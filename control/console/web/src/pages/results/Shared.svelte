@@ -9,7 +9,7 @@
 	import Loading from '../../parts/Loading.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Road from '../../parts/Road.svelte';
-	import { day, escapeControls, lastDay } from '../../text/format';
+	import { dayRange, escapeControls, lastDay } from '../../text/format';
 	import { signInWords } from '../signin/words';
 	import Judgement from './Judgement.svelte';
 	import { resultsWords as w } from './words';
@@ -52,7 +52,7 @@
 	<header class="second"><span>{escapeControls(page?.from ?? '')}</span><span>{w().readOnly}</span></header>
 	{#if page && results}
 		<h1>{escapeControls(results.title) || w().title}</h1>
-		{#if results.ends}<p class="soft">{day(results.starts ?? results.from)} – {day(results.ends)}</p>{/if}
+		{#if results.ends}<p class="soft">{dayRange(results.starts ?? results.from, results.ends)}</p>{/if}
 		<Judgement {results} shared />
 		{#if page.until}<p class="hint">{w().ends(lastDay(page.until))}</p>{/if}
 	{:else if status === 401 || status === 429}
