@@ -152,9 +152,28 @@ func (n *node) do(method, path, body string, headers ...string) *answer {
 	return n.send(method, path, strings.NewReader(body), headers...)
 }
 
+// sentBody is a request's body as far as it was read. The client goes on reading it after an early response.
+type sentBody struct {
+	mu   sync.Mutex
+	read []byte
+}
+
+func (b *sentBody) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.read = append(b.read, p...)
+	return len(p), nil
+}
+
+func (b *sentBody) soFar() []byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.read
+}
+
 func (n *node) send(method, path string, body io.Reader, headers ...string) *answer {
 	n.t.Helper()
-	var sent bytes.Buffer // as far as it was read
+	var sent sentBody
 	r, err := http.NewRequestWithContext(n.t.Context(), method, n.url+path, io.TeeReader(body, &sent))
 	if err != nil {
 		n.t.Fatal(err)
@@ -183,7 +202,7 @@ func (n *node) send(method, path string, body io.Reader, headers ...string) *ans
 		n.t.Fatal(err)
 	}
 	a := &answer{t: n.t, what: method + " " + path, status: resp.StatusCode, header: resp.Header, trailer: resp.Trailer, body: got}
-	if err := described().check(r, sent.Bytes(), a); err != nil {
+	if err := described().check(r, sent.soFar(), a); err != nil {
 		n.t.Errorf("%s is not what openapi.json says: %v%s", a.what, err, howToMend)
 	}
 	return a
