@@ -52,7 +52,7 @@ func (d *dialer) run(ctx context.Context) (stopped string, err error) {
 		if !ok {
 			break
 		}
-		d.book.fail(intended, now, failNotBegun, func() string { return "all connections were waiting for responses" })
+		d.book.notBegun(intended, now)
 	}
 	d.book.busy = (processTime() - before) / int64(usableCores())
 	d.book.flush()
@@ -98,23 +98,25 @@ func (d *dialer) next(ctx context.Context) (intended int64, ok bool) {
 		intended, ok = d.take(now)
 	}
 	d.mu.Unlock()
-	if !ok || ctx.Err() != nil {
-		return 0, false
-	}
-	if wait <= 0 {
-		return intended, true
+	if !ok || wait <= 0 && ctx.Err() == nil {
+		return intended, ok
 	}
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-ctx.Done():
-		return 0, false
 	}
 	d.mu.Lock()
-	d.book.lag.Record(d.now() - intended)
-	d.mu.Unlock()
-	return intended, true
+	defer d.mu.Unlock()
+	if now = d.now(); ctx.Err() == nil {
+		d.book.lag.Record(now - intended)
+		return intended, true
+	}
+	if d.open() && intended <= now {
+		d.book.notBegun(intended, now)
+	}
+	return 0, false
 }
 
 // wire is one goroutine's connection.

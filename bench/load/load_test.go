@@ -103,6 +103,24 @@ func keepsRate(t *testing.T, secure *tls.Config, config load.Config) bool {
 	return true
 }
 
+// TestClusterBacklog checks that every visit is counted, as served or failed, when a run ends before the server has caught up.
+func TestClusterBacklog(t *testing.T) {
+	t.Parallel()
+	modes(t, func(t *testing.T, secure *tls.Config, config load.Config) {
+		s := newServer(t, secure, func(w http.ResponseWriter, r *http.Request) {
+			time.Sleep(150 * time.Millisecond) // 4 connections need 4 s for all
+			redirect(w, r)
+		})
+		config.Address, config.Links, config.Connections = s.address, made(t, 10, elsewhere), 4
+		config.Rate, config.Duration, config.Timeout = 200, 500*time.Millisecond, time.Second
+		round, err := load.Run(t.Context(), config)
+		check(t, err)
+		if round.Visits+round.Failed != 100 || round.Failed == 0 {
+			t.Errorf("of 100 visits, %d were served and %d failed", round.Visits, round.Failed)
+		}
+	})
+}
+
 // TestClusterOmission stalls the server. An open loop must charge it with every visit that should
 // have begun meanwhile; a closed loop has only one such visit per connection.
 func TestClusterOmission(t *testing.T) {

@@ -154,7 +154,7 @@ func (l *loop) abandon(now int64) {
 		if !ok || !l.open() {
 			break
 		}
-		l.fail(intended, now, failNotBegun, func() string { return "all connections were waiting for responses" })
+		l.notBegun(intended, now)
 	}
 	l.flush()
 }

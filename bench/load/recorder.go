@@ -100,6 +100,11 @@ func (r *recorder) fail(intended, now int64, class string, example func() string
 	}
 }
 
+// notBegun records a visit that was due, but had no connection before the run ended.
+func (r *recorder) notBegun(intended, now int64) {
+	r.fail(intended, now, failNotBegun, func() string { return "all connections were waiting for responses" })
+}
+
 // tick sends the pieces of past intervals to the collector.
 func (r *recorder) tick(now int64) {
 	for now >= r.turn {
