@@ -51,7 +51,7 @@ func (c SweepConfig) validate() error {
 	case !(c.From > 0) || !(c.Most >= c.From):
 		return fmt.Errorf("rates: the lowest must be more than 0 and at most the highest, not %v and %v", c.From, c.Most)
 	case !(c.Precise > 0 && c.Precise < 1):
-		return fmt.Errorf("precision: must be a share between 0 and 1, not %v", c.Precise)
+		return fmt.Errorf("precision: must be a fraction between 0 and 1, not %v", c.Precise)
 	case c.Confirm < 1:
 		return fmt.Errorf("confirmations: must be at least 1, not %d", c.Confirm)
 	}

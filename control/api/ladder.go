@@ -19,7 +19,7 @@ type ladderStep struct {
 	Slug   link.Slug   `json:"slug"`
 	Title  string      `json:"title"`
 	Kind   string      `json:"kind" doc:"Kind of group; empty for a link that is not a live code."`
-	People uint64      `json:"people" doc:"Number of clicks on it by people."`
+	People uint64      `json:"people" doc:"Number of clicks it received, not counting bots."`
 	Drop   float64     `json:"drop" doc:"Share lost since the previous step, from 0 to 1. If \"stayed\" is present, it is the share of members; otherwise it compares clicks, not individual people."`
 
 	Members *int `json:"members,omitempty" doc:"Number of members reported by PUT /v1/live-codes/{domain}/{slug}/slots/{slot}/members."`

@@ -17,7 +17,7 @@ type LinkBody struct {
 	CreatedByName string      `json:"created_by_name" doc:"Name of the person who created the link, even after they have left; empty: the name has been erased."`
 	ShortURL      string      `json:"short_url" doc:"URL that visitors open."`
 	URLHost       string      `json:"url_host" doc:"Host of the destination, with internationalised names in Unicode."`
-	VisitsLeft    *uint64     `json:"visits_left,omitempty" doc:"Only when a single link with a quota is read: remaining visits that no edge has reserved. An edge reserves up to a quarter of its equal share of the remaining visits, and releases them a minute after its last visit."`
+	VisitsLeft    *uint64     `json:"visits_left,omitempty" doc:"Remaining visits that no edge has reserved; returned only when you fetch a single link that has a quota. The remaining visits are split evenly among the edges; each reserves up to a quarter of its share, and releases them a minute after its last visit."`
 	Dead          *deadBody   `json:"dead,omitempty" doc:"Only when links are read or listed: present if the domain has check_destinations, and several checks in a row found that the destination no longer exists. The link still redirects."`
 	Clicks        *linkClicks `json:"clicks,omitempty" doc:"Only when links or uses of kits are listed: clicks in the last 30 days, under all of the link's slugs."`
 	MixedHosts    bool        `json:"mixed_script" doc:"Whether the destination's host mixes scripts in one word, and so may imitate another."`

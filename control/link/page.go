@@ -217,7 +217,7 @@ func checkPage(body []byte) error {
 	for n := 0; len(buttons.rest) > 0; n++ {
 		if n == maxButtons || !buttons.Next() || buttons.ID == 0 || !utf8.Valid(buttons.Title) || len(buttons.Picture) > 0 && !isSmallPicture(buttons.Picture, maxPicture) ||
 			!bytes.HasPrefix(buttons.URL, []byte("http")) || !SafeLocation(buttons.URL) {
-			return malformed("a button of its page is invalid")
+			return malformed("a button on its page is invalid")
 		}
 	}
 	return nil

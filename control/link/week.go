@@ -34,7 +34,7 @@ type Entry struct {
 	Date  string   `json:"date,omitempty" doc:"A single day instead, such as 2027-12-24."`
 	Hours string   `json:"hours,omitempty" doc:"Time of day, such as 20:00-22:00, not including the end; 22:00-02:00 goes past midnight and belongs to the day it begins on. Default: all day."`
 	Title string   `json:"title" doc:"Title, at most 60 characters."`
-	URL   string   `json:"url,omitempty" doc:"Where the link leads then: a URL in the same form as the destination, or another of your short links, such as a live code. Empty: the text is only posted, and the link leads where it otherwise would."`
+	URL   string   `json:"url,omitempty" doc:"Destination during these hours: a URL in the same format as the link's own, or another of your short links, such as a live code. If it is empty, the entry is just a post and does not change the destination."`
 	Text  string   `json:"text,omitempty" doc:"Text that staff post, at most 500 characters. {link} is replaced by the short link; if the entry has a URL but no {link}, the short link is appended."`
 
 	Picture string `json:"picture,omitempty" doc:"SHA-256 of your own picture for the text: PUT /v1/weeks/{domain}/{slug}/entries/{entry}/picture stores one and sets this."`

@@ -86,7 +86,7 @@ func ChangelogSize(r raftstore.Reader) (size uint64, err error) {
 	case err != nil:
 		return 0, err
 	case found && len(value) != 8:
-		return 0, fmt.Errorf("the stored size of the changelog is damaged: %d bytes instead of 8", len(value))
+		return 0, fmt.Errorf("the changelog's size field is corrupt: expected 8 bytes, got %d", len(value))
 	case found:
 		return binary.BigEndian.Uint64(value), nil
 	}

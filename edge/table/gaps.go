@@ -33,7 +33,7 @@ func (t *Table) ObserveHead(head link.Revision) {
 	t.contents.state = &s
 	t.publish()
 	t.noteGaps()
-	t.config.Logger.Info("table is complete again after file damage")
+	t.config.Logger.Info("table fully restored after file corruption")
 }
 
 // laterRevision returns the later of two revisions at which gaps are filled; an

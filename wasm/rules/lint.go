@@ -325,7 +325,7 @@ func (n *linter) word(fact string, e ast.Expr, word string) {
 		n.shape(fact, e, word)
 	case "visit.os":
 		if known, ok := visit.Shipped().ByID(word); ok && known.Kind != visit.OS {
-			n.warn(e, "no visit has this value: visit.os is a system; write %q in visit.platforms", word)
+			n.warn(e, "no visit has this value: visit.os holds the operating system; write %q in visit.platforms", word)
 		}
 	}
 }
