@@ -223,7 +223,7 @@ func testResultsOfRefused(t *testing.T) {
 	n.count(visit{domain: "go.example.com", slug: "a", people: 9, bots: 50, status: "403"})
 	results().is("[]", "steps")
 	n.count(visit{domain: "go.example.com", slug: "a", people: 53, status: "403"})
-	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").get("report"); !strings.Contains(fmt.Sprint(report), "62 visits were refused") {
+	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").is("a", "steps", 0, "slug").get("report"); !strings.Contains(fmt.Sprint(report), "62 visits were refused") {
 		t.Errorf("the report: %s", report)
 	}
 }
@@ -252,7 +252,7 @@ func testGoalBeforeStart(t *testing.T) {
 		return n.do("GET", "/v1/results?saved=spring", "").want(200).is(1, "now", "orders").is(true, "goal", "early")
 	}
 	results("2026-12-06").is("2026-12-06", "starts").is(0, "goal", "reached").is(19, "goal", "daily")
-	results("2026-12-01").is(nil, "starts").is(1, "goal", "reached").is(9, "goal", "daily")
+	results("2026-12-01").is(nil, "starts").is(1, "goal", "reached").is(10, "goal", "daily")
 }
 
 // Where people went in a week has the titles of its entries, unless the same route was something else in the meantime.

@@ -38,8 +38,12 @@ func (j *judging) next(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if refused >= fewRefused && 10*refused >= j.out.Now.People {
-		steps = append(steps, campaign.Step{Kind: "refused", Visits: refused})
+	if refused >= fewRefused && 10*refused >= j.out.Now.People && j.asked.To >= today {
+		step := campaign.Step{Kind: "refused", Visits: refused}
+		if len(j.asked.named) == 1 {
+			step.Domain, step.Slug = string(j.asked.named[0].Domain), string(j.asked.named[0].Slug)
+		}
+		steps = append(steps, step)
 	}
 	people := map[string][]uint64{} // who came through each link, by its kind
 	for _, p := range j.places {

@@ -130,7 +130,7 @@ More: https://go.example/r`,
 		{sold, "访问 90 次，比前一周少 10%。成交 2 单，1,234 EUR、29.90 元、500 JPY。", "90 clicks, 10% fewer than the week before. 2 orders, worth 1,234 EUR, 29.90 CNY and 500 JPY."},
 		{slow, "访问 5 次。\n\n目标 100 单，已经做到 5 单。照现在的速度，结束时还差 40 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want. At this pace, we will be 40 short at the end."},
 		{soon, "访问 5 次。\n\n目标 100 单，已经做到 5 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want."},
-		{unstarted, "活动 1月9日才开始，以上不计入。", "5 clicks.\n\nThe campaign starts on 9 January, so none of this counts yet."},
+		{unstarted, "活动 1月9日才开始，以上数据不计入活动。", "5 clicks.\n\nThe campaign starts on 9 January, so none of this counts yet."},
 		{early, "没有人访问。\n\n目标 50 人，现在还是 0。", "No clicks.\n\nThe goal is 50 members; there are none yet."},
 	} {
 		if got := test.of.Text(true, ""); !strings.HasSuffix(got, test.chinese) {

@@ -50,8 +50,8 @@ func Course(of string, target uint64, from time.Time, days []uint64, part float6
 
 // Spread works out what each of the remaining days must bring.
 func (g *Goal) Spread(days int) {
-	if days > 0 && g.Reached < g.Target {
-		g.Daily = uint64(math.Round(float64(g.Target-g.Reached) / float64(days)))
+	if missing := g.Target - min(g.Reached, g.Target); days > 0 && missing > uint64(days/2) {
+		g.Daily = (missing-1)/uint64(days) + 1
 	}
 }
 

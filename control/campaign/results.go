@@ -105,7 +105,7 @@ type Step struct {
 	English  string `json:"-"` // name of the app
 	Chinese  string `json:"-"`
 	Since    string `json:"since,omitempty" doc:"First day of the problem; with unseen, the last day on which somebody came (absent if nobody ever did)."`
-	Visits   uint64 `json:"visits,omitempty" doc:"With refused: how many of people's clicks were answered with 403."`
+	Visits   uint64 `json:"visits,omitempty" doc:"With refused: number of clicks that got a 403 response, not counting bots."`
 	Target   string `json:"target,omitempty" doc:"Letter of the better destination."`
 	Sure     int    `json:"sure,omitempty" doc:"Confidence that it is better, in percent."`
 }

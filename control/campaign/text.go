@@ -206,7 +206,7 @@ func (w words) goal(r *Results) string {
 	g := r.Goal
 	switch {
 	case r.Starts != "":
-		return w.say("活动 %s才开始，以上不计入。", "The campaign starts on %s, so none of this counts yet.", w.day(r.Starts))
+		return w.say("活动 %s才开始，以上数据不计入活动。", "The campaign starts on %s, so none of this counts yet.", w.day(r.Starts))
 	case g == nil:
 		return ""
 	case g.Reached == g.Target:

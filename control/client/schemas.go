@@ -1883,7 +1883,7 @@ type LadderStep struct {
 	// Number of members reported by PUT
 	// /v1/live-codes/{domain}/{slug}/slots/{slot}/members.
 	Members int `json:"members,omitempty"`
-	// Number of clicks on it by people.
+	// Number of clicks it received, not counting bots.
 	People int    `json:"people"`
 	Slug   string `json:"slug"`
 	// How many of the previous step's members are also members here. Present only if
@@ -1942,9 +1942,10 @@ type Link struct {
 	ShortURL string `json:"short_url"`
 	// Host of the destination, with internationalised names in Unicode.
 	URLHost string `json:"url_host"`
-	// Only when a single link with a quota is read: remaining visits that no edge has
-	// reserved. An edge reserves up to a quarter of its equal share of the remaining
-	// visits, and releases them a minute after its last visit.
+	// Remaining visits that no edge has reserved; returned only when you fetch a single
+	// link that has a quota. The remaining visits are split evenly among the edges; each
+	// reserves up to a quarter of its share, and releases them a minute after its last
+	// visit.
 	VisitsLeft *int `json:"visits_left,omitempty"`
 	// Why the destination's host is suspicious: mixed_script (it mixes scripts in one word)
 	// or look_alike (it has letters that look like other letters).
@@ -4045,7 +4046,7 @@ type Step struct {
 	Target string `json:"target,omitempty"`
 	// Title of the link.
 	Title string `json:"title,omitempty"`
-	// With refused: how many of people's clicks were answered with 403.
+	// With refused: number of clicks that got a 403 response, not counting bots.
 	Visits int `json:"visits,omitempty"`
 }
 
@@ -4480,9 +4481,9 @@ type WeekEntry struct {
 	Title string `json:"title"`
 	// Whether it is today in the domain's time zone, or continues from yesterday.
 	Today bool `json:"today"`
-	// Where the link leads then: a URL in the same form as the destination, or another of
-	// your short links, such as a live code. Empty: the text is only posted, and the link
-	// leads where it otherwise would.
+	// Destination during these hours: a URL in the same format as the link's own, or
+	// another of your short links, such as a live code. If it is empty, the entry is just a
+	// post and does not change the destination.
 	URL string `json:"url,omitempty"`
 }
 

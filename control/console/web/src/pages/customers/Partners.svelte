@@ -109,7 +109,7 @@
 {#if name && statement && partner}
 	<div>
 		<section>
-			{#if waitsIn && waitsIn !== statement.month}<Note title={w().waiting(latest?.undecided ?? 0)}><a href="/customers/partners/{name}?month={waitsIn}">{w().review}</a></Note>{/if}
+			{#if waitsIn && waitsIn !== statement.month}<Note title={w().waitingAll(latest?.undecided ?? 0)}><a href="/customers/partners/{name}?month={waitsIn}">{w().review}</a></Note>{/if}
 			<Statement of={statement} choose={(month) => route.set({ month })} judge={session.may('judge-commission') ? judge : undefined} />
 		</section>
 		<aside>

@@ -15,6 +15,8 @@
 
 	/** The most pages that are fetched in a row; a page may be empty without being the last. */
 	const maxShortPages = 20;
+	/** The same for the much larger pages in which text is looked for. */
+	const maxTextPages = 4;
 
 	let records: Schemas['AuditRecord'][] = $state.raw([]);
 	let cursor: string | undefined = $state();
@@ -39,7 +41,7 @@
 		byText = text;
 		busy = true;
 		let found: Schemas['AuditRecord'][] = [];
-		for (let i = 0; i < maxShortPages && found.length < 25; i++) {
+		for (let i = 0; i < (byText ? maxTextPages : maxShortPages) && found.length < 25; i++) {
 			const from: string | undefined = replace && i === 0 ? undefined : cursor;
 			const query = { limit: byText ? 500 : 50, ...(from ? { cursor: from } : {}), ...(q && !byText ? (/[./]/.test(q) ? { entity: q } : { token: q }) : {}) };
 			const answer = await settle(api.GET('/v1/audit', { params: { query } }));

@@ -49,7 +49,7 @@
 	}
 
 	function keys(event: KeyboardEvent) {
-		if (event.key === 'Enter' && event.target instanceof HTMLInputElement && !event.defaultPrevented && !event.isComposing) {
+		if (event.key === 'Enter' && event.target instanceof HTMLInputElement && !event.defaultPrevented && !event.isComposing && !busy && !shown) {
 			void look();
 		}
 	}

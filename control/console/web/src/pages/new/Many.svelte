@@ -148,7 +148,7 @@
 						<input class="url" aria-label={w().url} bind:value={row.url} oninput={() => delete row.refused} />
 						{#if row.title || row.channel}<span class="second">{row.title || row.channel}</span>{/if}
 						{#if problem}<span class="bad">{problem}</span>
-						{:else if joins(meaning) && session.may('create-live-code')}<Note title={describe(meaning)}>{n().groupHow} <a class="way" href="/groups?{new URLSearchParams({ new: complete(row.url) })}">{n().makeLive}</a></Note>{/if}
+						{:else if joins(meaning) && session.may('create-live-code')}<Note title={describe(meaning)}>{n().groupHow} <a class="way" target="_blank" href="/groups?{new URLSearchParams({ new: complete(row.url) })}">{n().makeLive}</a></Note>{/if}
 					</div>
 					<span class={problem ? 'bad' : 'way'}><Icon name={problem ? 'warning' : 'check'} /></span>
 				</li>

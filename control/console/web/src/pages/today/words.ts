@@ -10,7 +10,7 @@ const at = (post: Post) => clock(post.at).slice(0, 5);
 export const todayWords = words({
 	en: {
 		title: 'Today', date: (day: string, weekday: string) => `${weekday}, ${day}`, left: (n: number) => (n === 1 ? '1 thing left' : `${n} things left`),
-		posts: 'Post in your groups', send: 'Send', post: (post: Post) => (post.skipped ? 'Skipped today' : `Sent at ${at(post)}`) + (by(post, '') && ` by ${by(post, '')}`), others: (n: number) => (n === 1 ? '1 other group' : `${n} other groups`), empty: (n: number) => `${n === 1 ? '1 group is' : `${n} groups are`} left out because nobody has been sent there yet. If a group already has members, enter how many when you replace its code.`, noPost: 'Nothing is planned for today.', plan: 'Plan the week',
+		posts: 'Post in your groups', send: 'Send', post: (post: Post) => (post.skipped ? 'Skipped today' : `Sent at ${at(post)}`) + (by(post, '') && ` by ${by(post, '')}`), others: (n: number) => (n === 1 ? '1 other group' : `${n} other groups`), empty: (n: number) => `${n === 1 ? '1 group is' : `${n} groups are`} left out because nobody has been sent there yet. If a group already has members, enter its member count under Groups.`, noPost: 'Nothing is planned for today.', plan: 'Plan the week',
 		codes: 'Replace group codes', quiet: 'Quiet groups', wake: 'Send a post', see: 'See suggestions', commissions: 'Partners’ commissions',
 		done: 'All done for today', yesterday: 'Yesterday', visits: (n: string) => `${n} visits`, change: (change: string, day: string) => `${change} compared with the ${day} before`,
 		best: (name: string, n: number) => `Most visits came from ${name}: ${number(n)}.`, next: 'Next',
@@ -20,7 +20,7 @@ export const todayWords = words({
 	},
 	zh: {
 		title: '今天', date: (day: string, weekday: string) => `${day} ${weekday}`, left: (n: number) => `还有 ${n} 件事`,
-		posts: '发到群里', send: '去发', post: (post: Post) => by(post, ' ') + (post.skipped ? '今天不发' : `${at(post)} 已发`), others: (n: number) => `还有 ${n} 个群也可以发`, empty: (n: number) => `另有 ${n} 个群还没轮到进人，先不用发。群里已经有人的话，换码时填上人数。`, noPost: '今天没有排期。', plan: '去排期',
+		posts: '发到群里', send: '去发', post: (post: Post) => by(post, ' ') + (post.skipped ? '今天不发' : `${at(post)} 已发`), others: (n: number) => `还有 ${n} 个群也可以发`, empty: (n: number) => `另有 ${n} 个群还没开始进人，先不用发。群里已经有人的话，到“群活码”里填写群人数。`, noPost: '今天没有排期。', plan: '去排期',
 		codes: '更换群码', quiet: '唤醒沉默群', wake: '去唤醒', see: '看看怎么办', commissions: '核对佣金',
 		done: '今天的事都做完了', yesterday: '昨天', visits: (n: string) => `${n} 次访问`, change: (change: string, day: string) => `${change} 比上${day}`,
 		best: (name: string, n: number) => `${name}带来的访问最多，有 ${number(n)} 次。`, next: '接下来',
