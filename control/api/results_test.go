@@ -226,6 +226,9 @@ func testResultsOfRefused(t *testing.T) {
 	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").is("a", "steps", 0, "slug").get("report"); !strings.Contains(fmt.Sprint(report), "62 visits were refused") {
 		t.Errorf("the report: %s", report)
 	}
+	n.do("PATCH", "/v1/links/go.example.com/c", `{"allow":["ios"]}`).want(200)
+	n.count(visit{domain: "go.example.com", slug: "c", people: 5, status: "403"})
+	n.do("GET", "/v1/results?link=go.example.com/a&link=go.example.com/c&days=1", "").want(200).is(67, "steps", 0, "visits").is("c", "steps", 0, "slug")
 }
 
 // An order whose click's id does not name the browser is listed under an unknown one.

@@ -38,12 +38,8 @@ func (j *judging) next(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if refused >= fewRefused && 10*refused >= j.out.Now.People && j.asked.To >= today {
-		step := campaign.Step{Kind: "refused", Visits: refused}
-		if len(j.asked.named) == 1 {
-			step.Domain, step.Slug = string(j.asked.named[0].Domain), string(j.asked.named[0].Slug)
-		}
-		steps = append(steps, step)
+	if p := j.likelyRefusing(); p != nil && refused >= fewRefused && 10*refused >= j.out.Now.People && j.asked.To >= today {
+		steps = append(steps, campaign.Step{Kind: "refused", Domain: p.Domain, Slug: p.Slug, Title: p.Title, Visits: refused})
 	}
 	people := map[string][]uint64{} // who came through each link, by its kind
 	for _, p := range j.places {
@@ -96,6 +92,19 @@ func (j *judging) refused(ctx context.Context) (uint64, error) {
 		}
 	}
 	return 0, nil
+}
+
+// likelyRefusing returns the link at which to look for the reason of refusals: the most clicked of those that allow only
+// some platforms, or else of all, since rules apply to every link. It returns nil if none was clicked.
+func (j *judging) likelyRefusing() (found *place) {
+	for _, p := range j.places {
+		if p.link != nil && p.People > 0 && (found == nil || cmp.Or(
+			btoi(len(p.link.Allow) > 0)-btoi(len(found.link.Allow) > 0), cmp.Compare(p.People, found.People), cmp.Compare(found.id, p.id),
+		) > 0) {
+			found = p
+		}
+	}
+	return found
 }
 
 // overdue reports whether a link without clicks should have had some by now: after a day, or as soon as most links of its

@@ -96,7 +96,7 @@ type Day struct {
 
 // Step is something to be done.
 type Step struct {
-	Kind     string `json:"kind" enum:"dead,refused,silent,unseen,winner" doc:"dead: a link's destination is gone. refused: many visitors were turned away. silent: visits from an app have stopped, which may be blocking the domain. unseen: nobody came through a link. winner: one destination in a split performs better."`
+	Kind     string `json:"kind" enum:"dead,refused,silent,unseen,winner" doc:"dead: a link's destination is gone. refused: many visitors were turned away; the link is the most likely place to see why. silent: visits from an app have stopped, which may be blocking the domain. unseen: nobody came through a link. winner: one destination in a split performs better."`
 	Domain   string `json:"domain"`
 	Slug     string `json:"slug,omitempty"`
 	Title    string `json:"title,omitempty" doc:"Title of the link."`

@@ -4027,10 +4027,10 @@ type Statement struct {
 
 type Step struct {
 	Domain string `json:"domain"`
-	// dead: a link's destination is gone. refused: many visitors were turned away. silent:
-	// visits from an app have stopped, which may be blocking the domain. unseen: nobody
-	// came through a link. winner: one destination in a split performs better. One of dead,
-	// refused, silent, unseen, winner.
+	// dead: a link's destination is gone. refused: many visitors were turned away; the link
+	// is the most likely place to see why. silent: visits from an app have stopped, which
+	// may be blocking the domain. unseen: nobody came through a link. winner: one
+	// destination in a split performs better. One of dead, refused, silent, unseen, winner.
 	Kind string `json:"kind"`
 	// Kind of the link, as in links.
 	Place string `json:"place,omitempty"`

@@ -25,4 +25,7 @@
 	p {
 		color: var(--soft);
 	}
+	strong + p > :global(button:only-child) {
+		margin-top: 0.375rem;
+	}
 </style>

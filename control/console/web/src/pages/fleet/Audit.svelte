@@ -30,7 +30,7 @@
 	const title = (r: Schemas['AuditRecord']) => operationName(r.operation ?? r.entities?.[0]?.action ?? '');
 	const author = (r: Schemas['AuditRecord']) => `${who(r.actor, r.actor_name ?? r.token) || r.actor}${r.address ? ` · ${r.address}` : ''}`;
 	const says = (r: Schemas['AuditRecord'], q: string) =>
-		[title(r), author(r), ...(r.entities ?? []).flatMap((e) => [e.name ?? '', sumUp(e.summary ?? '')])].some((text) => text.toLowerCase().includes(q.toLowerCase()));
+		[title(r), author(r), moment(r.time).replaceAll('\u2060', '').replaceAll('\u00a0', ' '), ...(r.entities ?? []).flatMap((e) => [e.name ?? '', sumUp(e.summary ?? '')])].some((text) => text.toLowerCase().includes(q.toLowerCase()));
 
 	/** The server knows no person or thing with exactly this name, so the page looks through what it would show. */
 	let byText = false;
@@ -109,7 +109,7 @@
 		</li>
 	{/each}
 </ol>
-{#if !records.length && whole && !busy && !error}<Empty title={w().none} />{/if}
+{#if !records.length && whole && !busy && !error}<Empty title={asked.trim() ? w().noMatch : w().none} />{/if}
 {#if !whole && (records.length || (cursor && !busy))}<div class="more"><Button {busy} onclick={() => read(false)}>{w().more}</Button></div>{/if}
 
 <style>

@@ -38,6 +38,9 @@
 		justify-content: space-between;
 		gap: 0.5rem;
 	}
+	.title > :global(button) {
+		flex: none;
+	}
 	pre {
 		overflow: auto;
 		padding: 0.5rem 0.75rem;

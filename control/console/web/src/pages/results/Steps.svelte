@@ -1,7 +1,6 @@
 <script lang="ts">
 	import type { Schemas } from '../../api/client';
 	import { linkPath } from '../../app/route.svelte';
-	import { session } from '../../app/session.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import { day, escapeControls, number } from '../../text/format';
@@ -22,11 +21,10 @@
 	<ul>
 		{#each steps as s (s.kind + s.domain + s.slug + s.platform)}
 			{@const what = s.kind === 'silent' ? catalog.name(s.platform ?? '') : s.kind === 'winner' ? w().page(s.target ?? '', s.title ?? '') : s.kind === 'refused' ? number(s.visits ?? 0) : (s.title ?? '')}
-			{@const ruled = s.kind === 'refused' && !s.slug && session.may('list-filters')}
 			<li>
 				<i class={s.kind} aria-hidden="true"></i>
 				<p><strong>{escapeControls(w().steps[s.kind]?.(what) ?? '')}</strong> <span class="soft">{w().proofs[s.kind]?.(s.since ? day(s.since) : '')}</span></p>
-				<Button kind={s.kind === 'dead' ? 'second' : 'tool'} href={ruled ? '/rules' : s.slug ? linkPath(s.domain, s.slug) : `/links?${new URLSearchParams({ domain: s.domain }).toString()}`}>{s.kind === 'refused' && s.slug ? w().openLink : w().verbs[ruled ? 'rules' : s.kind]}</Button>
+				<Button kind={s.kind === 'dead' ? 'second' : 'tool'} href={s.slug ? linkPath(s.domain, s.slug) : `/links?${new URLSearchParams({ domain: s.domain }).toString()}`}>{w().verbs[s.kind]}</Button>
 			</li>
 		{/each}
 	</ul>
