@@ -62,7 +62,7 @@ func TestBrowserManyLinks(t *testing.T) {
 		for range rounds {
 			p.goTo("/links")
 			if step.act != "0" {
-				p.await("rows", rows+`.length > 5`)
+				p.await("rows and tags", rows+`.length > 5 && suodi.press('Tag')`)
 			}
 			if step.first != "" {
 				p.time(step.first, step.until)
