@@ -27,6 +27,7 @@ func slips(t *testing.T, s *system, p *page) {
 	misprint(t, s, p)
 	deletedMeanwhile(s, p)
 	enterOnTag(s, p)
+	leftEarly(p, line)
 	wrongLogo(t, p)
 	takenNames(t, s, p)
 	limitedToken(t, s, p)
@@ -104,6 +105,19 @@ func deletedMeanwhile(s *system, p *page) {
 	s.send("DELETE", "/v1/links/127.0.0.1/leaves", "")
 	p.click("the link", `document.querySelector('a[href$="/leaves"]')`)
 	p.sees("Link not found")
+}
+
+// leftEarly leaves a link's page before it has loaded. What the page then does must not fail, which every page checks.
+func leftEarly(p *page, line *line) {
+	const path = "/v1/links/127.0.0.1/joins"
+	p.goTo("/links")
+	release := line.hold("GET " + path)
+	p.click("the link", `document.querySelector('a[href$="/joins"]')`)
+	p.sees("Leads to")
+	p.value(`history.back()`)
+	p.sees("Bulk changes")
+	release()
+	p.await("the late response", `performance.getEntriesByType('resource').some((e) => e.name.endsWith('`+path+`'))`)
 }
 
 // enterOnTag adds a link to a campaign with the Enter key, which must not remove the campaign's tag.

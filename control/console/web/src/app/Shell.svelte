@@ -36,6 +36,12 @@
 		const page = untrack(() => shown.find((one) => !route.query.toString() || one.name === 'new'));
 		return known && page ? { page, parts: {} } : undefined;
 	});
+	/** The segments of the path for the page that is open now. It keeps them once it is left, when its requests may still end. */
+	function ownParts(): () => Record<string, string> {
+		const load = here?.page.load;
+		let last = {};
+		return () => (last = here && here.page.load === load ? here.parts : last);
+	}
 	const part = $derived(admin.find((page) => route.path.startsWith(page.path)));
 	/** The navigation entry that the page belongs to, if any. */
 	const section = $derived(here?.page.name ?? (part ? 'admin' : pages.find((p) => p.name && route.path.startsWith(p.path))?.name));
@@ -96,7 +102,8 @@
 		<Empty whole title={session.me?.kind === 'user' ? common().notYours : common().forbidden}><Button kind="tool" onclick={() => session.signOut()}>{common().signOut}</Button></Empty>
 	{:else}
 		{#key here.page.load}
-			<Lazy load={here.page.load} {...here.parts} />
+			{@const own = untrack(ownParts)}
+			<Lazy load={here.page.load} {...own()} />
 		{/key}
 	{/if}
 </main>
