@@ -35,7 +35,7 @@ func (s *service) audience(ctx context.Context) (*audience.Audience, error) {
 		book, err := state.Customers(r)
 		switch {
 		case err != nil || a.now != nil && a.now.Changes == book.GetChanges() && a.now.At.YearDay() == s.now().YearDay():
-		case a.now == nil && book.GetChanges() <= fewOrders, a.now != nil && a.now.Took <= readAtOnce:
+		case book.GetChanges() <= fewOrders, a.now != nil && a.now.Took <= readAtOnce:
 			a.now, err = s.readAudience(r)
 		default:
 			select {
