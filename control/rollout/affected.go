@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"suodi/wasm/abi"
+	"suodi/wasm/visit"
 )
 
 // Affected is a kind of visitor whom a version would refuse or send elsewhere.
@@ -21,7 +22,7 @@ type affected map[Affected]int
 func (a affected) add(v *abi.Visit, before, after Decision, platform func(uint8) string) {
 	who := ""
 	if v.Facts&abi.FactPlatforms != 0 {
-		if who = platform(v.Platform); who == "browser" {
+		if who = platform(v.Platform); who == visit.Browser {
 			who = platform(v.OS)
 		}
 	}
