@@ -34,12 +34,14 @@ func (j *judging) next(ctx context.Context) error {
 		}
 		steps = append(steps, silent...)
 	}
-	refused, err := j.refused(ctx)
-	if err != nil {
-		return err
-	}
-	if p := j.likelyRefusing(); p != nil && refused >= fewRefused && 10*refused >= j.out.Now.People && j.asked.To >= today {
-		steps = append(steps, campaign.Step{Kind: "refused", Domain: p.Domain, Slug: p.Slug, Title: p.Title, Visits: refused})
+	if p := j.likelyRefusing(); p != nil && j.asked.To >= today {
+		refused, err := j.refused(ctx)
+		if err != nil {
+			return err
+		}
+		if refused >= fewRefused && 10*refused >= j.out.Now.People {
+			steps = append(steps, campaign.Step{Kind: "refused", Domain: p.Domain, Slug: p.Slug, Title: p.Title, Visits: refused})
+		}
 	}
 	people := map[string][]uint64{} // who came through each link, by its kind
 	for _, p := range j.places {
