@@ -17,7 +17,7 @@ import (
 
 // LatestVersion is the newest cluster version that this program supports; the package comment says
 // when to raise it.
-const LatestVersion = 7
+const LatestVersion = 8
 
 // What each cluster version introduced. Every change to how commands are applied gets a line here,
 // which its operation refers to; the versions of link fields are in link.Fields.
@@ -75,6 +75,8 @@ const (
 	LostEdgesVersion = 7 // edges that are lost stay listed
 	ClickRowsVersion = 7 // clicks are stored one by one, too, until they are in files
 	eventLogVersion  = 7 // all events are logged; webhooks get those of several links at once, or several in a request
+
+	PlacesVersion = 8 // campaigns and partners belong to a place, and what acts later has an author
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
