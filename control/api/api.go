@@ -130,6 +130,7 @@ type service struct {
 	// guestLimits limits what people do who have not signed in, by operation and address.
 	guestLimits auth.Limiter
 	accounts    auth.Accounts
+	pageLocks   pageLocks
 	// passwords checks those of users.
 	passwords *signin.Passwords
 	needs     map[string]need // what operations require, by pattern

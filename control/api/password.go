@@ -37,7 +37,8 @@ func (s *service) checkPassword(ctx context.Context, name, password string) (*st
 		return nil, err
 	}
 	mark, by := auth.Hash("account "+account), signin.Asker{ID: account, Known: true}
-	if !known && !s.throttle.Knows(c.address, mark, time.Now()) {
+	stranger := !known && !s.throttle.Knows(c.address, mark, time.Now())
+	if stranger {
 		by = c.stranger()
 		if wait, ok := s.throttle.Turn(c.address, mark, time.Now()); !ok || !sleep(ctx, wait) {
 			return nil, tooManyTries(wait)
@@ -51,12 +52,14 @@ func (s *service) checkPassword(ctx context.Context, name, password string) (*st
 		hash = u.GetPasswordHash()
 	}
 	right, err := s.passwords.Verify(ctx, by, password, hash)
+	if stranger && (right || err != nil) {
+		s.accounts.Forgive(account, c.address, time.Now())
+	}
 	if err != nil {
 		return nil, err
 	}
 	if !right {
 		s.throttle.Fail(c.address, auth.Hash("password "+account+" "+password), time.Now())
-		s.accounts.Fail(account, time.Now())
 		s.refused.note(c, "wrong password")
 		return nil, problem(http.StatusUnauthorized, "the name or the password is wrong; an owner can send you a password-reset link")
 	}

@@ -6,7 +6,6 @@ import (
 	"compress/gzip"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/hex"
 	"errors"
@@ -96,19 +95,10 @@ type sharedPages struct {
 }
 
 type sharedPage struct {
-	mu       sync.Mutex // held while results are read, so that others wait for them, but not while a password is checked
+	mu       sync.Mutex // held while results are read, so that others wait for them
 	at       time.Time
 	revision link.Revision
-	packed   []byte            // the results as JSON, by gzip: many slow phones may receive them at once, and share these bytes
-	password [sha256.Size]byte // digest of the right one, which is slow to check
-
-	checking sync.Mutex // held while a password is checked: after the first right one, all who wait have it
-}
-
-func (p *sharedPage) knows(password [sha256.Size]byte) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.password == password
+	packed   []byte // the results as JSON, by gzip: many slow phones may receive them at once, and share these bytes
 }
 
 func (p *sharedPages) page(name string) *sharedPage {
@@ -289,10 +279,10 @@ func (s *service) readShare(ctx context.Context, in *readShareInput) (*huma.Stre
 	if share == nil || share.Ended || subtle.ConstantTimeCompare([]byte(secret), []byte(share.GetSecret())) != 1 || share.GetUntil() != 0 && s.now().Unix() >= share.GetUntil() {
 		return nil, errNoShare
 	}
-	page := s.shared.page(name + strconv.FormatBool(callerOf(ctx).chinese)) // it has names in one language
-	if err := s.unlockShare(ctx, share, page, in.Body.Password); err != nil {
+	if err := s.unlockShare(ctx, share, in.Body.Password); err != nil {
 		return nil, err
 	}
+	page := s.shared.page(name + strconv.FormatBool(callerOf(ctx).chinese)) // it has names in one language
 	page.mu.Lock()
 	defer page.mu.Unlock()
 	if s.now().Sub(page.at) >= sharedFor || page.revision != share.Revision {
@@ -323,35 +313,6 @@ func pack(results *sharedResults) ([]byte, error) {
 	w := gzip.NewWriter(&b)
 	err := errors.Join(huma.DefaultJSONFormat.Marshal(w, results), w.Close())
 	return b.Bytes(), err
-}
-
-// unlockShare checks the password of a page. Its first right use is remembered, since checking takes long.
-func (s *service) unlockShare(ctx context.Context, share *state.Share, page *sharedPage, password string) error {
-	digest := sha256.Sum256([]byte(share.GetSecret() + password))
-	if share.GetPasswordHash() == "" || page.knows(digest) {
-		return nil
-	}
-	if password == "" {
-		return problem(http.StatusUnauthorized, "this page requires a password")
-	}
-	page.checking.Lock()
-	defer page.checking.Unlock()
-	if page.knows(digest) {
-		return nil
-	}
-	if a := s.guestLimits.Take("share "+auth.Network(callerOf(ctx).address).String(), guestRate, time.Now()); !a.OK {
-		return huma.ErrorWithHeaders(problem(http.StatusTooManyRequests, "too many passwords entered from your address; wait "+seconds(a.Retry)+" s"), http.Header{"Retry-After": {seconds(a.Retry)}})
-	}
-	right, err := s.passwords.Verify(ctx, callerOf(ctx).stranger(), password, share.GetPasswordHash())
-	if err == nil && !right {
-		err = problem(http.StatusUnauthorized, "this is the wrong password for this page")
-	}
-	if err == nil {
-		page.mu.Lock()
-		page.password = digest
-		page.mu.Unlock()
-	}
-	return err
 }
 
 // asVisitor returns a context that sees what visitors of a page see.

@@ -45,7 +45,12 @@ type tokenAt struct {
 
 // NewThrottle returns a throttle without failures.
 func NewThrottle() *Throttle {
-	return &Throttle{addresses: failures[netip.Prefix]{}.init(), tokens: failures[tokenAt]{}.init(), passed: map[tokenAt]time.Time{}}
+	rate := Rate{PerSecond: maxFailures / 60.0, Burst: maxFailures}
+	return &Throttle{
+		addresses: failures[netip.Prefix]{rate: rate},
+		tokens:    failures[tokenAt]{rate: rate},
+		passed:    map[tokenAt]time.Time{},
+	}
 }
 
 // Network returns the network that a throttle counts an address as.
@@ -120,58 +125,6 @@ func (t *Throttle) Pass(from netip.Addr, hash []byte, now time.Time) {
 	t.passed[k] = now
 }
 
-// Accounts slows down guesses of somebody's password from many addresses: after too many wrong ones, each address
-// has one try a minute. Only those who share an address wait for each other, so strangers cannot lock the
-// person out.
-//
-// The zero value is ready to use. It is safe for concurrent use.
-type Accounts struct {
-	mu       sync.Mutex
-	accounts failures[string]
-	tried    map[accountAt]time.Time
-}
-
-// accountAt is an account at an address, with IPv6 at what providers give a customer.
-type accountAt struct {
-	account string
-	from    netip.Prefix
-}
-
-// tryEvery is how often a password of an account that is being guessed is checked for an address.
-const tryEvery = time.Minute
-
-// Try returns 0 if a password may be checked for an address, and else how long it must wait.
-func (a *Accounts) Try(account string, from netip.Addr, now time.Time) time.Duration {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.accounts.wait(account, now) == 0 {
-		return 0
-	}
-	at := accountAt{account, Network(from)}
-	if at.from.Addr().Is6() {
-		at.from = netip.PrefixFrom(at.from.Addr(), 48).Masked()
-	}
-	if wait := a.tried[at].Add(tryEvery).Sub(now); wait > 0 {
-		return wait
-	}
-	if a.tried == nil {
-		a.tried = map[accountAt]time.Time{}
-	}
-	dropOne(a.tried, maxEntries)
-	a.tried[at] = now
-	return 0
-}
-
-// Fail counts a wrong password.
-func (a *Accounts) Fail(account string, now time.Time) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.accounts.byKey == nil {
-		a.accounts = a.accounts.init()
-	}
-	a.accounts.add(account, now)
-}
-
 // Knows reports whether a token, or the name of an account, was valid at an address before.
 func (t *Throttle) Knows(from netip.Addr, hash []byte, now time.Time) bool {
 	t.mu.Lock()
@@ -182,21 +135,24 @@ func (t *Throttle) Knows(from netip.Addr, hash []byte, now time.Time) bool {
 
 // failures counts failures by key. The level of a bucket is how many more failures are allowed.
 type failures[K comparable] struct {
+	rate  Rate
 	byKey map[K]*bucket
 	swept time.Time // when makeRoom last scanned all keys
 }
 
-func (failures[K]) init() failures[K] { return failures[K]{byKey: map[K]*bucket{}} }
-
-const failuresPerSecond = maxFailures / 60.0
+// fill updates a bucket to now, and reports whether all its failures have expired.
+func (f *failures[K]) fill(b *bucket, now time.Time) (full bool) {
+	b.fill(f.rate.PerSecond, float64(f.rate.Burst), now)
+	return b.level >= float64(f.rate.Burst)
+}
 
 func (f *failures[K]) wait(k K, now time.Time) time.Duration {
 	b := f.byKey[k]
 	if b == nil {
 		return 0
 	}
-	b.fill(failuresPerSecond, maxFailures, now)
-	return b.after(1, failuresPerSecond)
+	f.fill(b, now)
+	return b.after(1, f.rate.PerSecond)
 }
 
 // add counts a failure; first: the key had none.
@@ -205,14 +161,26 @@ func (f *failures[K]) add(k K, now time.Time) (first bool) {
 	if b == nil {
 		first = true
 		f.makeRoom(now)
-		b = &bucket{level: maxFailures, at: now}
+		b = &bucket{level: float64(f.rate.Burst), at: now}
 		f.byKey[k] = b
 	}
-	b.fill(failuresPerSecond, maxFailures, now)
+	f.fill(b, now)
 	if b.level > 0 {
 		b.level = max(0, b.level-1)
 	}
 	return first
+}
+
+// remove takes back a failure that was counted in advance.
+func (f *failures[K]) remove(k K, now time.Time) {
+	b := f.byKey[k]
+	if b == nil {
+		return
+	}
+	b.level++
+	if f.fill(b, now) {
+		delete(f.byKey, k)
+	}
 }
 
 // sweepEvery is the shortest time between scans of all keys, so that clients cannot make every
@@ -222,13 +190,16 @@ const sweepEvery = 10 * time.Second
 // makeRoom evicts keys whose failures have expired, or an arbitrary one if there are none: an
 // attacker with that many addresses is not slowed down by any single entry.
 func (f *failures[K]) makeRoom(now time.Time) {
+	if f.byKey == nil {
+		f.byKey = map[K]*bucket{}
+	}
 	if len(f.byKey) < maxEntries {
 		return
 	}
 	if now.Sub(f.swept) >= sweepEvery {
 		f.swept = now
 		for k, b := range f.byKey {
-			if b.fill(failuresPerSecond, maxFailures, now); b.level >= maxFailures {
+			if f.fill(b, now) {
 				delete(f.byKey, k)
 			}
 		}

@@ -3,6 +3,7 @@ package signin
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"crypto/subtle"
 	"errors"
 	"slices"
@@ -132,4 +133,11 @@ func (p *Passwords) Verify(ctx context.Context, by Asker, password, hash string)
 	}
 	derived, wrong := p.derive(ctx, by, normal(password), h)
 	return wrong == nil && err == nil && subtle.ConstantTimeCompare(derived, h.Hash) == 1, wrong
+}
+
+// Digest returns a quick digest of a password that Verify has accepted for a hash, by which it can be recognized
+// again. It must stay in memory: guessing a password from it takes no time.
+func Digest(password, hash string) []byte {
+	digest := sha256.Sum256([]byte(hash + " " + normal(password)))
+	return digest[:]
 }
