@@ -24,6 +24,7 @@ type collector struct {
 	segment *segment   // being read
 	at      uint64     // offset of the next click
 	number  uint64     // of the next click
+	first   uint64     // number of the segment's first click
 	click   Click      // the last one read
 	read    []*segment // fully read, but needed until the window ends
 	begun   time.Time  // when the window began
@@ -94,6 +95,7 @@ func (c *collector) finish() (err error) {
 	for c.collect(true); !c.isDone(); c.collect(true) {
 		time.Sleep(time.Millisecond) // a visit is writing its click
 	}
+	c.countUnread()
 	for s := c.segment; s != nil; s = s.next.Load() {
 		err = errors.Join(err, s.remove())
 	}
@@ -125,6 +127,7 @@ func (c *collector) collect(last bool) {
 	if last || c.isOver() {
 		c.endWindow()
 	}
+	c.recorder.spool.noteSeen(c.number)
 	c.noteWaits()
 }
 
@@ -210,11 +213,21 @@ func (c *collector) next(click *Click) bool {
 			return false
 		}
 		c.sync()
+		c.countUnread()
 		c.read = append(c.read, s)
-		c.segment, c.at = following, segmentHead
+		c.segment, c.at, c.first = following, segmentHead, c.number
 		if err := following.setFirst(c.number); err != nil {
 			c.recorder.noteDisk(err)
 		}
+	}
+}
+
+// countUnread counts the clicks that a disk failure took from the segment, which has been read to
+// its end.
+func (c *collector) countUnread() {
+	stored, read := c.segment.stored.Load(), c.number-c.first
+	if c.segment.faulted.Load() && stored > int64(read) {
+		c.recorder.lose(uint64(stored)-read, "cannot read "+c.segment.name)
 	}
 }
 
@@ -242,7 +255,7 @@ func (c *collector) endPart() {
 		if err != nil || c.segment.name != "" {
 			r.noteDisk(err)
 		}
-		r.counts.lost.Add(lost)
+		r.lose(lost, "neither disk nor memory has space for their sums")
 		c.most = max(c.most, c.adder.sums())
 		c.newAdder()
 		c.answered = nil

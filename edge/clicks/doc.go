@@ -8,10 +8,11 @@
 //
 // Each process has its own spool, a directory named by its random id and locked (flock) for as long
 // as the process lives. A process that finds an unlocked spool takes it over and sends what is left
-// in it. A spool has two kinds of files, named by a number of 20 digits:
+// in it. A spool has three kinds of files, two of them named by a number of 20 digits:
 //
 //	….clicks  a segment: clicks as written by visits, named by the segment's number
 //	….sums    a journal: aggregated windows, named by the number of the first click
+//	progress  how many clicks the others should hold
 //
 // The clicks of a spool are numbered from 0 in the order of its segments; torn records have no
 // number. A segment receives clicks for at most a minute, and is removed, together with addresses
@@ -70,7 +71,7 @@
 //	    16   16 id of the spool
 //	    32      windows, one after the other
 //
-// The journal ends at a window that is incomplete or whose checksum is wrong:
+// A window that is incomplete or whose checksum is wrong is skipped:
 //
 //	offset size field
 //	     0    4 length of the compressed sums
@@ -80,6 +81,17 @@
 //	    24      its sums, compressed (Zstandard, one or more frames), sorted by their heads: each
 //	            as encoded by package control/clicks, preceded by its length as an unsigned
 //	            varint
+//
+// # Progress
+//
+// The file is overwritten whenever clicks were read, sent or given up. The process that takes a
+// spool over counts as lost what is owed but in no file, and writes the file again.
+//
+//	offset size field
+//	     0    8 number of the first click that the control plane has not counted
+//	     8    8 number of the first click that has not been read from a segment
+//	    16    8 owed: clicks between the two that have not been counted as lost
+//	    24    4 checksum of all that precedes
 //
 // # Aggregation
 //
@@ -95,7 +107,7 @@
 //
 // Files: recorder (Record, and what runs in the background), segment with click, collector, adder
 // with texts, visitor and day (the values of a click), sums with tally and order (the end of a
-// window), spool with journal, shipper with merge, waiting (unsent clicks), disk.
+// window), spool with journal and progress, shipper with merge, waiting (unsent clicks), disk.
 //
 // # When space runs out
 //

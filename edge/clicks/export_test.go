@@ -26,7 +26,7 @@ func (s *shipper) abandon(own *spool) (err error) {
 func (r *Recorder) Tear(c *Click, length int) {
 	s := r.active.Load()
 	size := uint64(c.size(len(c.UserAgent)))
-	at := s.tail.Add(size) - size
+	at := (s.tail.Add(size) - size) & tailMask
 	whole := make([]byte, size)
 	c.put(whole, s.seed, 0)
 	copy(s.data[at+offSum:at+size], whole[offSum:max(offSum, min(length, int(size)))])
@@ -126,7 +126,7 @@ func (r *Recorder) Look() { r.collector.collect(false) }
 func (r *Recorder) Pause() (unsafe uint64) {
 	r.collector.pause()
 	for s := r.collector.segment; s != nil; s = s.next.Load() {
-		unsafe += s.tail.Load() - s.synced
+		unsafe += s.used() - s.synced
 	}
 	return unsafe
 }

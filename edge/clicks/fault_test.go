@@ -58,6 +58,9 @@ func TestFaults(t *testing.T) {
 			if first >= before || (first > 0) != (test.keep > 0) {
 				t.Errorf("%d clicks of %d are counted with %d bytes left", first, before, test.keep)
 			}
+			if lost := r.Stats().Lost; first+lost != before {
+				t.Errorf("%d clicks are counted and %d lost, want %d in all", first, lost, before)
+			}
 			for range after {
 				r.Record(person("a"))
 			}

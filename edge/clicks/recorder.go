@@ -238,7 +238,7 @@ func (r *Recorder) prepare() error {
 // addresses even if there are few visits.
 func (r *Recorder) renew() {
 	active, next := r.active.Load(), r.last
-	if active.name != "" && active.tail.Load() == segmentHead {
+	if active.name != "" && active.used() == segmentHead {
 		return // it has no clicks
 	}
 	if next == active || next.name == "" {
@@ -312,6 +312,15 @@ func (r *Recorder) noteDisk(err error) {
 	case err == nil && r.counts.diskFull.CompareAndSwap(true, false):
 		r.config.Logger.Info("writing clicks to disk again")
 	}
+}
+
+// lose counts and logs clicks that will never reach the control plane.
+func (r *Recorder) lose(clicks uint64, reason string) {
+	if clicks == 0 {
+		return
+	}
+	r.counts.lost.Add(clicks)
+	r.config.Logger.Error("lost clicks", "clicks", clicks, "reason", reason)
 }
 
 // Run aggregates and sends clicks until ctx is done.

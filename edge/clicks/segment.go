@@ -44,8 +44,8 @@ type segment struct {
 	synced uint64 // the offset up to which it is synced; used by the reader
 	ready  uint64 // the offset up to which pages are populated; used by the reader
 
-	_    [64]byte // what follows is written by every visit
-	tail atomic.Uint64
+	_    [64]byte      // what follows is written by every visit
+	tail atomic.Uint64 // the bytes that were claimed, and above tailBits how many clicks claimed them
 	_    [64]byte
 
 	// agents are the offsets of earlier user agents by their hash: most visitors have one
@@ -55,11 +55,16 @@ type segment struct {
 
 	end     atomic.Uint64           // where its clicks end; noEnd while it has space
 	next    atomic.Pointer[segment] // used when this one is full
+	stored  atomic.Int64            // its clicks; valid once it has ended
 	faulted atomic.Bool             // the disk failed: there may be a gap
 }
 
 const (
 	noEnd = math.MaxUint64
+	// tailBits is the number of bits for the offset in a segment's tail. The rest counts clicks, so
+	// that a visit needs only one atomic addition for both.
+	tailBits = 42
+	tailMask = 1<<tailBits - 1
 	// agentShift is the number of bits for an offset in an entry of agents. It limits a
 	// segment to 128 MiB.
 	agentShift     = 24
@@ -161,9 +166,11 @@ func (s *segment) write(c *Click) (result writeResult) {
 		length, agentAt = 0, uint32(entry&(1<<agentShift-1))*8
 	}
 	size := uint64(c.size(length))
-	at := s.tail.Add(size) - size
+	claim := 1<<tailBits | size
+	tail := s.tail.Add(claim) - claim
+	at := tail & tailMask
 	if at+size > uint64(len(s.data)) {
-		s.endAt(at)
+		s.endAt(tail)
 		return full
 	}
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
@@ -180,13 +187,17 @@ func (s *segment) write(c *Click) (result writeResult) {
 	return stored
 }
 
-// endAt records the offset of a click that did not fit: the first such offset is the end of
+// endAt records the tail that a click found which did not fit: the first such tail is the end of
 // the segment's clicks.
-func (s *segment) endAt(at uint64) {
-	if at <= uint64(len(s.data)) {
+func (s *segment) endAt(tail uint64) {
+	if at := tail & tailMask; at <= uint64(len(s.data)) {
+		s.stored.Add(int64(tail >> tailBits))
 		s.end.Store(at)
 	}
 }
+
+// used returns the offset of the next click; it is beyond the data if the segment has ended.
+func (s *segment) used() uint64 { return s.tail.Load() & tailMask }
 
 // seal ends the segment: no more clicks are written to it.
 func (s *segment) seal() { s.endAt(s.tail.Add(uint64(len(s.data))) - uint64(len(s.data))) }
@@ -197,6 +208,7 @@ func (s *segment) length(at uint64) *uint32 { return (*uint32)(unsafe.Pointer(&s
 // recoverFault lets a visit continue whose click could not be written because of the disk.
 func (s *segment) recoverFault(result *writeResult) {
 	if asFault(recover()) != nil {
+		s.stored.Add(-1) // this click counts as dropped
 		s.fail()
 		*result = failed
 	}
@@ -266,7 +278,7 @@ func (s *segment) find(at uint64, c *Click) (next uint64) {
 
 // sync syncs the clicks written since the last call. It is called by the owner only.
 func (s *segment) sync(disk *disk) error {
-	to := min(s.tail.Load(), uint64(len(s.data)))
+	to := min(s.used(), uint64(len(s.data)))
 	if s.file == nil || to <= s.synced {
 		return nil
 	}
@@ -292,7 +304,7 @@ func (s *segment) readyAll() {
 func (s *segment) readyAhead() {
 	const ahead = 256 << 10
 	size := uint64(len(s.data))
-	if tail := s.tail.Load(); tail > segmentHead && tail < size && tail+ahead/2 > s.ready && s.ready < size {
+	if tail := s.used(); tail > segmentHead && tail < size && tail+ahead/2 > s.ready && s.ready < size {
 		from := max(s.ready, tail) &^ uint64(os.Getpagesize()-1)
 		s.ready = min(from+ahead, size)
 		populate(s.data[from:s.ready])

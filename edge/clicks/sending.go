@@ -97,11 +97,12 @@ func (s *spool) moveTo(position clicks.Position) (counted uint64, back, moved bo
 	defer s.mu.Unlock()
 	before, first := s.position, !s.known && s.position.From == 0
 	moved = !s.known || before.Compare(position) != 0
-	s.position, s.known = position, true
+	s.position, s.known, s.sent = position, true, position.From
 	if position.From >= s.end {
 		s.newest = nil
 	}
 	s.forgetUnsaved(before.From, position.From)
+	s.saveProgress()
 	switch {
 	case first: // counted for another process
 		return 0, false, moved
@@ -137,6 +138,7 @@ func (s *spool) skip(from uint64) (lost uint64) {
 				s.newest = nil
 			}
 			s.windows, s.unsaved = slices.Delete(s.windows, i, i+1), s.unsaved-len(w.sums)
+			s.saveProgress()
 			return w.to - w.from
 		}
 	}
@@ -144,14 +146,8 @@ func (s *spool) skip(from uint64) (lost uint64) {
 }
 
 // unsent returns how many clicks the control plane has not counted.
-func (s *spool) unsent() (clicks uint64) {
+func (s *spool) unsent() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, w := range slices.Backward(s.windows) {
-		if w.to <= s.position.From {
-			break
-		}
-		clicks += w.to - w.from
-	}
-	return clicks
+	return s.clicksBetween(s.sent, s.end)
 }

@@ -3,7 +3,6 @@ package clicks
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -75,7 +74,8 @@ func (s *shipper) finish() (err error) {
 	defer cancel()
 	s.sendAll(ctx)
 	for _, spool := range s.all() {
-		_ = os.Remove(spool.dir) // if it is empty
+		s.recorder.lose(spool.unnoticedLoss(), "the edge stops and cannot write them to disk")
+		_ = spool.removeIfEmpty() // else the next process does
 		err = errors.Join(err, spool.close())
 	}
 	return err
@@ -131,10 +131,7 @@ func (s *shipper) send(ctx context.Context, spool *spool) (sent bool, err error)
 		return false, nil
 	}
 	if err != nil { // a window that cannot be read or continued
-		if lost := spool.skip(batch.At.From); lost > 0 {
-			s.recorder.counts.lost.Add(lost)
-			s.recorder.config.Logger.Error("lost clicks", "clicks", lost, "error", err)
-		}
+		s.recorder.lose(spool.skip(batch.At.From), err.Error())
 		return true, nil
 	}
 	ask := spool.rows.Load() == rowsUnknown && len(batch.Sums) > 0
@@ -208,29 +205,26 @@ func (s *shipper) takeOver(ctx context.Context) {
 		if errors.Is(err, errTaken) {
 			continue
 		}
-		if err != nil {
+		var lost uint64
+		if spool != nil {
+			lost = spool.recoverClicks(config)
+		}
+		switch {
+		case lost > 0 && err != nil:
+			s.recorder.lose(lost, err.Error())
+		case lost > 0:
+			s.recorder.lose(lost, "they are not in "+dir+": a file is damaged, or the disk was full")
+		case err != nil:
 			config.Logger.Error("cannot read all clicks from an earlier process", "dir", dir, "error", err)
 		}
 		if spool == nil {
 			continue
-		}
-		s.recorder.counts.lost.Add(spool.aggregateSegments(config.Site, config.Logger))
-		if missing := spool.missing(); missing > 0 {
-			config.Logger.Error("damaged journal: clicks that had not been sent are lost", "dir", dir, "clicks", missing)
 		}
 		s.mu.Lock()
 		s.spools = append(s.spools, spool)
 		s.mu.Unlock()
 		s.signal()
 	}
-}
-
-// missing returns how many clicks are missing between windows.
-func (s *spool) missing() (clicks uint64) {
-	for i := 1; i < len(s.windows); i++ {
-		clicks += s.windows[i].from - s.windows[i-1].to
-	}
-	return clicks
 }
 
 // removeOld removes journals that the control plane counted long ago, and the oldest ones if
@@ -276,7 +270,7 @@ func (s *shipper) release(empty *spool) {
 	s.mu.Lock()
 	s.spools = slices.DeleteFunc(slices.Clone(s.spools), func(other *spool) bool { return other == empty })
 	s.mu.Unlock()
-	if err := errors.Join(os.Remove(empty.dir), empty.close()); err != nil {
+	if err := errors.Join(empty.removeIfEmpty(), empty.close()); err != nil {
 		s.recorder.config.Logger.Warn("cannot remove empty click folder", "error", err)
 	}
 }

@@ -39,15 +39,18 @@ type spool struct {
 	spoolShared
 	lock *os.File
 
-	mu       sync.Mutex
-	journals []*journal // oldest first; windows are appended to the last one
-	windows  []window   // in order
-	newest   []byte     // the sums of the last window, which is usually sent at once
-	end      uint64     // number of the first click that is in no window
-	due      uint64     // windows up to this click may be sent; later ones are parts of the open window
-	unsaved  int        // bytes of sums that are only in memory
-	position clicks.Position
-	known    bool // position was reported by the control plane
+	mu           sync.Mutex
+	journals     []*journal // oldest first; windows are appended to the last one
+	windows      []window   // in order
+	newest       []byte     // the sums of the last window, which is usually sent at once
+	end          uint64     // number of the first click that is in no window
+	due          uint64     // windows up to this click may be sent; later ones are parts of the open window
+	unsaved      int        // bytes of sums that are only in memory
+	position     clicks.Position
+	known        bool   // position was reported by the control plane
+	sent         uint64 // the position's first click, as last reported to this process or an earlier one
+	seen         uint64 // number of the first click that the collector has not read
+	progressFile progressFile
 
 	sending sending // used by the shipper
 }
@@ -82,7 +85,11 @@ func (s *spool) beginLocked() error {
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return fmt.Errorf("clicks: %w", err)
 	}
-	return s.take()
+	if err := s.take(); err != nil {
+		return err
+	}
+	s.saveProgress() // its file needs space only this once
+	return nil
 }
 
 // openSpool takes over the spool of an ended process. errTaken: it is still running. A journal that
@@ -136,7 +143,7 @@ func (s *spool) fileName(number uint64, suffix string) string {
 	return filepath.Join(s.dir, strings.Repeat("0", 20-len(text))+text+suffix)
 }
 
-// load finds the windows of a journal, up to an incomplete one.
+// load finds the intact windows of a journal.
 func (s *spool) load(name string) error {
 	file, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
@@ -158,15 +165,18 @@ func (s *spool) load(name string) error {
 	}
 	j := &journal{name: name, file: file, size: journalHead, written: info.ModTime()}
 	s.journals = append(s.journals, j)
-	for paused := j.size; ; {
-		w, err := j.windowAt(j.size)
-		if err != nil || w.from < s.end || j.check(&w) != nil {
+	for at, paused := j.size, j.size; ; {
+		w, err := j.windowAt(at)
+		if err != nil {
 			return nil // the journal ends here
 		}
-		s.windows = append(s.windows, w)
-		s.end, j.size = w.to, w.at+windowHead+int64(w.size)
-		if j.size-paused > readAtOnce {
-			paused = j.size
+		at += windowHead + int64(w.size)
+		if w.from >= s.end && j.check(&w) == nil {
+			s.windows = append(s.windows, w)
+			s.end, j.size = w.to, at
+		}
+		if at-paused > readAtOnce {
+			paused = at
 			pause()
 		}
 	}
@@ -177,7 +187,7 @@ func (s *spool) load(name string) error {
 // memory.
 func (s *spool) aggregateSegments(site Site, logger *slog.Logger) (lost uint64) {
 	names, failed := s.names(segmentSuffix)
-	adder, number, found := newAdder(site, pause), uint64(0), false
+	adder, number := newAdder(site, pause), uint64(0)
 	texts := &rows{days: map[clicks.Day]*clicks.RowWriter{}}
 	endWindow := func() {
 		if texts.number = s.end; s.rows.Load() != rowsRefused {
@@ -195,14 +205,17 @@ func (s *spool) aggregateSegments(site Site, logger *slog.Logger) (lost uint64) 
 			logger.Warn("cannot read click segment", "error", err)
 			continue
 		}
-		number = max(number, segment.first())
+		if segment.first() > number { // the clicks in between were removed or are lost: no window claims them
+			if number > s.end {
+				endWindow()
+			}
+			number = segment.first()
+			s.end = max(s.end, number)
+		}
 		s.end = max(s.end, segment.counted())
 		var click Click
 		for at := segment.find(segmentHead, &click); at != 0; at = segment.find(at, &click) {
 			if number >= s.end {
-				if !found { // the journal with the earlier clicks may have been removed
-					s.end, found = number, true
-				}
 				adder.add(&click, segment)
 			}
 			if number++; number%someClicks == 0 {
@@ -386,11 +399,12 @@ func (s *spool) forget() (lost uint64, err error) {
 	j := s.journals[0]
 	s.journals = s.journals[1:]
 	s.windows = slices.DeleteFunc(s.windows, func(w window) bool {
-		if w.journal == j && w.to > s.position.From {
-			lost += w.to - max(w.from, s.position.From)
+		if w.journal == j && w.to > s.sent {
+			lost += w.to - max(w.from, s.sent)
 		}
 		return w.journal == j
 	})
+	s.saveProgress()
 	return lost, errors.Join(j.file.Close(), os.Remove(j.name))
 }
 
@@ -401,6 +415,7 @@ func (s *spool) close() (err error) {
 	for _, j := range s.journals {
 		err = errors.Join(err, j.file.Close())
 	}
+	err = errors.Join(err, s.progressFile.close())
 	if s.lock != nil {
 		err = errors.Join(err, s.lock.Close())
 	}
