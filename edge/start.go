@@ -123,6 +123,7 @@ func (s *Server) prepare() (err error) {
 	s.registry = prometheus.NewRegistry()
 	s.metrics = newMetrics(s)
 	s.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), s.metrics)
+	s.registry.MustRegister(newDiskMetrics(s.config.Dir))
 	// Links' allow and guard sets are enforced from the start, before any chain is
 	// received.
 	err = s.host.Install(context.Background(), wasm.Plan{Chain: []wasm.Binding{{Name: platformFilter, Module: filters.Platform, Own: true}}})
