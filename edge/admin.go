@@ -25,8 +25,15 @@ func (s *Server) adminHandler() http.Handler {
 	return mux
 }
 
+// What the edge says about its table, in /readyz and in the list of edges.
+const (
+	lostChanges  = "changes to links were lost on disk; all links get a 503 until the control plane has sent them again"
+	damagedLinks = "a few links are damaged on disk; they get a 503 until the control plane has sent them again"
+)
+
 // ready tells load balancers whether to send visits here. An edge without a
-// connection to the control plane is ready: it serves its copy.
+// connection to the control plane is ready: it serves its copy. One that has lost
+// changes is not: it cannot vouch for any link.
 func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 	health := s.replica.health()
 	switch {
@@ -34,7 +41,9 @@ func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 		plain(w, http.StatusServiceUnavailable, "draining")
 	case s.routing.Load() == nil:
 		plain(w, http.StatusServiceUnavailable, "no data from the control plane yet"+because(health.reason))
-	case health.stale || health.filterErr != nil || !s.table.Complete():
+	case !s.table.Complete():
+		plain(w, http.StatusServiceUnavailable, lostChanges+because(health.reason))
+	case health.stale || health.filterErr != nil || len(s.table.DamagedBuckets()) > 0:
 		plain(w, http.StatusOK, "ready, but "+strings.Join(s.troubles(&health), "; "))
 	case !health.connected:
 		plain(w, http.StatusOK, "ready, with the last known data: the control plane cannot be reached")
@@ -52,8 +61,8 @@ func (s *Server) troubles(h *health) (all []string) {
 	case h.stale:
 		all = append(all, fmt.Sprintf("stale: some changes from the control plane have been missing for %s%s", h.behind.Round(time.Second), because(h.reason)))
 	}
-	if !s.table.Complete() {
-		all = append(all, "some links were lost in a damaged file; until the control plane has sent them again, visits to links that are not found get a 503")
+	if len(s.table.DamagedBuckets()) > 0 {
+		all = append(all, damagedLinks)
 	}
 	if h.filterErr != nil {
 		all = append(all, "a filter has an error: "+h.filterErr.Error())

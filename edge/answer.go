@@ -40,7 +40,7 @@ const (
 	answerCard       // redirected by a page with the link's own preview card
 	answerBlocked    // destination on a block list
 	answerCircular   // the link redirects to itself
-	answerIncomplete // not found, and a damaged file may have held it
+	answerIncomplete // the table has lost changes, which may concern this link
 	answerSecured    // redirected to HTTPS
 	answerGroup      // the page of a live code
 	answerGroupCode  // a group's code on it, or the redirect to the next one

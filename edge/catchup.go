@@ -2,6 +2,7 @@ package edge
 
 import (
 	"context"
+	"time"
 
 	"suodi/control/link"
 )
@@ -20,12 +21,29 @@ func (s *Server) catchUp(ctx context.Context) {
 		s.config.Logger.Warn("taking over without leases: no control node is available", "reason", s.replica.health().reason)
 		return
 	}
+	s.awaitComplete(ctx)
 	wait, cancel := context.WithTimeout(ctx, leasesTimeout)
 	defer cancel()
 	for _, pending := range s.requestRecent() {
 		select {
 		case <-pending:
 		case <-wait.Done():
+			return
+		}
+	}
+}
+
+// awaitComplete waits a while for changes that the process before this one had only in memory, as
+// on a full disk: until they have arrived, this one would refuse every visit.
+func (s *Server) awaitComplete(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	ticker := time.NewTicker(10 * time.Millisecond)
+	defer ticker.Stop()
+	for !s.table.Complete() {
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
 			return
 		}
 	}

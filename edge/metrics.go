@@ -50,7 +50,7 @@ func newMetrics(s *Server) *metrics {
 		unreadable:     desc("unreadable_requests_total", "Requests that could not be read; timeout also counts connections that sent nothing.", "reason"),
 		links:          desc("links", "Links in the table."),
 		saving:         desc("table_saved", "1 when the table on disk is up to date with the one in memory."),
-		complete:       desc("table_whole", "1 when the table is complete; 0 while the feed resends links lost in a damaged file."),
+		complete:       desc("table_whole", "1 when the table is complete; 0 while it is empty, has lost changes or has a damaged link."),
 		connected:      desc("feed_connected", "1 when connected to the feed."),
 		stale:          desc("feed_stale", "1 when the edge is not known to have been current in the last 10 seconds."),
 		revision:       desc("revision_index", "Index of the revision in use."),
@@ -75,7 +75,7 @@ func newMetrics(s *Server) *metrics {
 		managedExpiry:  desc("managed_certificate_expiry_seconds", "Expiry of a certificate that the cluster ordered, in Unix time.", "name"),
 		identityExpiry: desc("identity_expiry_seconds", "Expiry of the certificate with which the edge authenticates to control nodes, in Unix time; absent unless it has joined."),
 		certBad:        desc("certificate_refused", "1 when a certificate's files could not be applied and an older certificate is in use.", "file"),
-		clicks:         desc("clicks_total", "Clicks by outcome: counted by the control plane; dropped, because neither disk nor memory had room for them; lost, aggregated but never sent.", "fate"),
+		clicks:         desc("clicks_total", "Clicks by outcome: counted by the control plane; dropped, because neither disk nor memory had room for them; lost, recorded but never sent, also by an earlier process.", "fate"),
 		clicksUnsent:   desc("clicks_unsent", "Clicks that are aggregated but not yet received by the control plane."),
 		clickBytes:     desc("clicks_bytes", "Bytes of aggregated clicks on disk."),
 		clicksSaved:    desc("clicks_saved", "1 when clicks are written to disk, 0 when they are only in memory."),
@@ -174,7 +174,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	}
 	gauge(m.links, float64(s.table.Links()))
 	flag(m.saving, s.table.Saving() == nil)
-	flag(m.complete, s.table.Complete())
+	flag(m.complete, s.table.Whole())
 	m.collectTable(counter, gauge)
 	health := s.replica.health()
 	flag(m.connected, health.connected)

@@ -68,8 +68,10 @@ func (v *visitState) nextGroup() (url string, title, farewell []byte) {
 	if !found {
 		return "", nil, nil // it was deleted
 	}
-	if following, live := record.LiveCode(); live {
-		title, _ = following.Texts()
+	if record != nil { // a damaged link has no title to show
+		if following, live := record.LiveCode(); live {
+			title, _ = following.Texts()
+		}
 	}
 	return v.domain.baseURL + "/" + link.Slug(next).Escaped(), title, farewell
 }

@@ -133,6 +133,9 @@ func (r *replica) Resume() error {
 // Digests returns the hash of every bucket held.
 func (r *replica) Digests() (link.Revision, []uint64, bool) { return r.server.table.Digests() }
 
+// DamagedBuckets returns the buckets with an entry that cannot be read.
+func (r *replica) DamagedBuckets() []uint16 { return r.server.table.DamagedBuckets() }
+
 // Repaired counts the buckets that had diverged.
 func (r *replica) Repaired(bucket uint16) {
 	r.repaired.Add(1)

@@ -43,7 +43,7 @@ type linkTable interface {
 	// Lookup returns the record of a flat link key; nil when this program cannot serve
 	// the link. It neither waits nor allocates.
 	Lookup(key []byte) (record link.Record, found bool)
-	// Complete reports whether a link that is not found does not exist.
+	// Complete reports whether the table has every change that it once had. If not, it finds no link.
 	Complete() bool
 }
 

@@ -45,8 +45,12 @@ func (r *replica) Counts() (visits, failures, repaired uint64, lastError string)
 			}
 		}
 	}
-	if err := r.health().filterErr; err != nil {
+	if !r.server.table.Complete() {
+		lastError = lostChanges
+	} else if err := r.health().filterErr; err != nil {
 		lastError = err.Error()
+	} else if len(r.DamagedBuckets()) > 0 {
+		lastError = damagedLinks
 	} else if err := r.server.table.Saving(); err != nil {
 		lastError = "cannot save links to disk: " + err.Error()
 	} else if r.server.clicks != nil && r.server.clicks.Stats().DiskFull {

@@ -88,7 +88,8 @@
 // buckets' hashes; see Root. A heartbeat contains the root at a revision, if it
 // is known. An edge with another root at that revision requests the hashes of
 // all buckets (Compare, Digest), and fetches the buckets that differ again
-// (Fetch). They are sent like buckets of a snapshot, between frames.
+// (Fetch). They are sent like buckets of a snapshot, between frames. An edge that
+// cannot read an entry from its disk fetches that bucket without comparing.
 //
 // # Other messages
 //

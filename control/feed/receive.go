@@ -229,6 +229,9 @@ func (f *follower) applyHeartbeat(heartbeat *feedpb.Heartbeat) error {
 	if held == head {
 		f.progressed = true
 	}
+	if err := f.fetchDamaged(); err != nil {
+		return err
+	}
 	return f.compareRoot(heartbeat)
 }
 

@@ -16,8 +16,27 @@ const (
 
 // repairs is the state of the repair of diverged buckets.
 type repairs struct {
-	asked   time.Time // when the digests were last requested
+	asked   time.Time // when digests or damaged buckets were last requested
 	fetched map[uint32]bool
+}
+
+// fetchDamaged requests the buckets that the replica cannot read. It does not wait for digests,
+// which are unknown while links keep changing.
+func (f *follower) fetchDamaged() error {
+	salvager, ok := f.replica.(Salvager)
+	if !ok || time.Since(f.repairs.asked) < f.config.CompareEvery {
+		return nil
+	}
+	damaged := salvager.DamagedBuckets()
+	if len(damaged) == 0 {
+		return nil
+	}
+	fetch := &feedpb.Fetch{}
+	for _, n := range damaged[:min(len(damaged), maxRepairs)] {
+		fetch.Buckets = append(fetch.Buckets, uint32(n))
+	}
+	f.repairs.asked = time.Now()
+	return f.requestRepair(fetch)
 }
 
 // compareRoot compares the replica's root hash with the control plane's, if
@@ -54,11 +73,16 @@ func (f *follower) compare(digest *feedpb.Digest) error {
 	if len(fetch.Buckets) == 0 {
 		return nil
 	}
+	f.config.Logger.Error("buckets have diverged, fetching them again", "buckets", fetch.Buckets, "revision", revision)
+	return f.requestRepair(fetch)
+}
+
+// requestRepair requests buckets that are to replace the replica's.
+func (f *follower) requestRepair(fetch *feedpb.Fetch) error {
 	f.repairs.fetched = map[uint32]bool{}
 	for _, n := range fetch.Buckets {
 		f.repairs.fetched[n] = true
 	}
-	f.config.Logger.Error("buckets have diverged, fetching them again", "buckets", fetch.Buckets, "revision", revision)
 	return f.send(&feedpb.EdgeMessage{Message: &feedpb.EdgeMessage_Fetch{Fetch: fetch}})
 }
 

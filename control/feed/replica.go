@@ -106,3 +106,10 @@ type Digester interface {
 	// Repaired records that a diverged bucket was replaced.
 	Repaired(bucket uint16)
 }
+
+// Salvager is a Digester that keeps serving when single entries of its data are damaged.
+type Salvager interface {
+	Digester
+	// DamagedBuckets returns the buckets that have to be fetched again.
+	DamagedBuckets() []uint16
+}

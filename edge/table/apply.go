@@ -3,6 +3,8 @@ package table
 import (
 	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"time"
 
 	"suodi/control/feed"
@@ -162,6 +164,9 @@ func (t *Table) End(revision link.Revision) error {
 	t.compaction = nil // it works on the previous contents
 	t.replaceLog(log)
 	t.setUnsaved(nil)
+	if held := t.contents.cluster; held != "" && held != s.cluster {
+		t.completeAt = link.Revision{} // another cluster may never reach it
+	}
 	c := newContents(b, t.config.Logger)
 	c.digests, c.state.gaps = &s.sums, t.contents.state.gaps
 	t.replaceSegment(c)
@@ -174,10 +179,14 @@ func (t *Table) install(b *segment) (*logFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := t.rename(b); err != nil {
-		return nil, errors.Join(err, log.close())
+	err = t.rename(b)
+	if err == nil {
+		return log, nil
 	}
-	return log, nil
+	if b.path != t.dir.segmentPath(b.generation) { // a log without its segment would look like a loss
+		err = errors.Join(err, os.Remove(log.path))
+	}
+	return nil, errors.Join(err, log.close())
 }
 
 // rename gives a finished segment its final name.
@@ -306,13 +315,7 @@ func (t *Table) count(ch *change) uint64 {
 	}
 	exists := map[string]bool{} // by key, after the entries so far
 	if ch.kind == changeBucket {
-		err := t.contents.state.eachLink(ch.bucket, func(_, _ []byte) bool {
-			links--
-			return true
-		})
-		if err != nil {
-			t.damaged(t.contents.state.segment, err)
-		}
+		links -= t.linksOf(ch.bucket)
 	}
 	for _, e := range ch.entries {
 		if e.bucket >= link.Buckets || ch.kind == changeDelta && t.contents.skips(ch, e) {
@@ -332,6 +335,22 @@ func (t *Table) count(ch *change) uint64 {
 		if len(ch.entries) > 1 {
 			exists[string(e.key)] = !e.gone
 		}
+	}
+	return links
+}
+
+// linksOf returns the number of links in a bucket. The mutex is held.
+func (t *Table) linksOf(bucket uint16) (links uint64) {
+	s := t.contents.state
+	err := s.eachLink(bucket, func(_, _ []byte) bool {
+		links++
+		return true
+	})
+	if err != nil {
+		t.damaged(s.segment, err)
+	}
+	if slices.Contains(s.damagedBuckets(), bucket) {
+		return t.linksOfDamaged(bucket)
 	}
 	return links
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"suodi/control/link"
@@ -28,6 +29,10 @@ func (t *Table) compactionIsDue() bool {
 		return false
 	case !t.maintainer.retryAt.IsZero() && time.Now().Before(t.maintainer.retryAt):
 		return false
+	case len(t.contents.state.damagedBuckets()) > 0: // the new segment would lack links
+		return false
+	case len(b.damagedBuckets.list()) > 0: // all were replaced
+		return true
 	case t.compaction != nil || t.unsaved.Load() != nil || b.checks != link.RecordChecks:
 		return true
 	}
@@ -118,7 +123,7 @@ func (t *Table) write(f *compaction) (*segment, error) {
 		return nil, errors.Join(err, p.close())
 	}
 	w.others = f.contents.state.others
-	if err := f.merge(w, from, p); err != nil {
+	if err := f.merge(w, from, p, t.DamagedBuckets); err != nil {
 		if errors.Is(err, errDamaged) {
 			t.damaged(from, err)
 			t.maintainer.notify()
@@ -130,8 +135,8 @@ func (t *Table) write(f *compaction) (*segment, error) {
 }
 
 // merge writes every link, bucket by bucket: the unchanged ones of the segment, then the changed
-// ones.
-func (f *compaction) merge(w *builder, from *segment, p *pace) error {
+// ones. It stops at a bucket that awaits its repair.
+func (f *compaction) merge(w *builder, from *segment, p *pace, unrepaired func() []uint16) error {
 	frozen := f.contents.state.frozen
 	changed, err := byBucket(frozen, p)
 	if err != nil {
@@ -141,8 +146,7 @@ func (f *compaction) merge(w *builder, from *segment, p *pace) error {
 		if err := w.begin(uint16(n), f.contents.revisions[n]); err != nil {
 			return err
 		}
-		x := from.extents[n]
-		err := from.scan(x.start, x.end, nil, func(_ uint64, key, value []byte, known knowledge) error {
+		err := from.scanBucket(uint16(n), nil, func(_ uint64, key, value []byte, known knowledge) error {
 			if _, above := frozen.find(frozen.seed.hash(key), key); above != absent {
 				return nil
 			}
@@ -153,6 +157,9 @@ func (f *compaction) merge(w *builder, from *segment, p *pace) error {
 		})
 		if err != nil {
 			return err
+		}
+		if from.damagedBuckets.has(uint16(n)) && slices.Contains(unrepaired(), uint16(n)) {
+			return errStopped
 		}
 		for _, offset := range changed.of(n) {
 			if key, value, known := frozen.entry(offset); known != gone {

@@ -121,10 +121,26 @@ func (c *contents) applyBucket(ch *change) error {
 	for _, e := range ch.entries {
 		c.putLink(e)
 	}
+	if err == nil {
+		c.state.active.replaced.add(ch.bucket)
+	}
 	return err
 }
 
-// eachLink calls yield with the links of a bucket, in no order, until it
+// eachChange calls yield with the newest change of every key of a bucket that the memtables have.
+func (s *state) eachChange(bucket uint16, yield func(key, value []byte, known knowledge)) {
+	s.active.eachOf(bucket, yield)
+	if s.frozen == nil {
+		return
+	}
+	s.frozen.eachOf(bucket, func(key, value []byte, known knowledge) {
+		if _, above := s.active.find(s.seed.hash(key), key); above == absent {
+			yield(key, value, known)
+		}
+	})
+}
+
+// eachLink calls yield with the intact links of a bucket, in no order, until it
 // returns false. Key and value are valid during the call.
 func (s *state) eachLink(bucket uint16, yield func(key, value []byte) bool) error {
 	going := true
@@ -133,19 +149,11 @@ func (s *state) eachLink(bucket uint16, yield func(key, value []byte) bool) erro
 			going = yield(key, value)
 		}
 	}
-	s.active.eachOf(bucket, pass)
-	if s.frozen != nil {
-		s.frozen.eachOf(bucket, func(key, value []byte, known knowledge) {
-			if _, above := s.active.find(s.seed.hash(key), key); above == absent {
-				pass(key, value, known)
-			}
-		})
-	}
+	s.eachChange(bucket, pass)
 	if s.segment == nil || !going {
 		return nil
 	}
-	x := s.segment.extents[bucket]
-	err := s.segment.scan(x.start, x.end, nil, func(_ uint64, key, value []byte, known knowledge) error {
+	err := s.segment.scanBucket(bucket, nil, func(_ uint64, key, value []byte, known knowledge) error {
 		hash := s.seed.hash(key)
 		if _, above := s.active.find(hash, key); above != absent {
 			return nil

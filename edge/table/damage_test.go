@@ -392,8 +392,8 @@ func FuzzSegment(f *testing.F) {
 	})
 }
 
-// A log that is damaged in the middle loses links. Until the feed has resent them,
-// a link that is not found may exist.
+// A log that is damaged in the middle loses changes. Until the feed has resent them,
+// no link is served.
 func TestGaps(t *testing.T) {
 	t.Parallel()
 	damaged := func(t *testing.T, at int) string {
@@ -417,8 +417,8 @@ func TestGaps(t *testing.T) {
 	)
 	expect := func(t *testing.T, tab *table.Table, complete bool) {
 		t.Helper()
-		if got := destination(tab, "old"); got != "https://old.example/" {
-			t.Errorf("the remaining link leads to %q", got)
+		if got := destination(tab, "old"); (got == "https://old.example/") != complete {
+			t.Errorf("a link that the lost changes may concern leads to %q", got)
 		}
 		if tab.Complete() != complete {
 			t.Errorf("the table is complete: %t", !complete)
@@ -471,7 +471,7 @@ func TestGaps(t *testing.T) {
 		dir := damaged(t, first)
 		tab := open(t, table.Config{Dir: dir})
 		check(t, os.Truncate(newest(t, dir, "base-*"), 4096))
-		tab.Lookup(key("old"))
+		tab.Get(link.Bucket(key("old")), key("old"))
 		await.Until(t, "the segment to be quarantined", func() bool { return tab.Stats().Quarantines == 1 })
 		tab.ObserveHead(at(2000))
 		if tab.Complete() {

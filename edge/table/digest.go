@@ -52,7 +52,7 @@ func (t *Table) adjust(ch *change) {
 				c.digests[e.bucket] -= feed.EntryHash(before.key, before.value)
 			}
 		} else if value, known := t.before(e); known == damaged {
-			c.digests = nil // until the maintainer has replaced the segment and read it
+			c.digests = nil // until the maintainer has read the segment again
 			return
 		} else if known == usable || known == unusable {
 			c.digests[e.bucket] -= feed.EntryHash(e.key, value)

@@ -16,9 +16,11 @@
 //
 // The previous segment is kept, with every change since. When a file turns out to
 // be damaged, which every read checks, it is quarantined, and the previous segment
-// with those changes takes its place. If they end at an earlier revision, Held
-// returns that revision, from which the feed has to continue, and until the table
-// has caught up, no link is reported as not found.
+// with those changes takes its place. If that would lose changes and only a few
+// entries are damaged, the segment stays, and their buckets (DamagedBuckets) have
+// to be replaced from the feed. Otherwise Held returns an earlier revision, from
+// which the feed has to continue, and until the table has caught up (Complete), it
+// serves no link.
 //
 // When the disk is full or fails, the table continues in memory, reports it
 // (Table.Saving), and retries. It then rejects snapshots and keeps its contents.
@@ -36,7 +38,7 @@
 //	snapshot.tmp        a segment being received from the feed
 //	snapshot.state      how much of it was received, for the next start to resume
 //	incomplete          exists while the files hold less than the table once
-//	                    held: a link that is not found may be missing
+//	                    held: any link may be out of date
 //	table.lock          locked by the process that uses the directory
 //
 // Numbers are little-endian, CRCs CRC-32C (Castagnoli), unlisted bytes zero.

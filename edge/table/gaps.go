@@ -3,11 +3,18 @@ package table
 import "suodi/control/link"
 
 // A table has gaps after a damaged file held changes of which this machine has no
-// other copy. It continues to serve the rest, but a link that is not found may
-// exist all the same.
+// other copy. Which links they changed or deleted is not known, so it serves none
+// until the feed has sent them again.
 
 // Complete reports whether the table has no gaps.
 func (t *Table) Complete() bool { return !t.state.Load().gaps }
+
+// Whole reports whether the table has received a snapshot, has no gaps, and has no entry that is
+// known to be damaged.
+func (t *Table) Whole() bool {
+	s := t.state.Load()
+	return s.segment != nil && s.segment.damaged.Load() == nil && !s.gaps && len(s.damagedBuckets()) == 0
+}
 
 // ObserveHead takes the cluster's newest revision from a heartbeat. A table with gaps
 // is complete again once it reaches the revision it had before, or, where that is

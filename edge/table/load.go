@@ -89,7 +89,7 @@ func (l *loaded) replay(d *directory, logs []uint64, config Config) {
 	if l.log != nil {
 		last = l.log.generation
 	}
-	if l.log == nil || last+1 < l.next { // every segment is created with a log
+	if l.log == nil || last+1 < l.next && !l.endedInInstall(d, logs, last) { // every segment is created with a log
 		l.notComplete(link.Revision{})
 	}
 	for _, g := range logs {
@@ -98,6 +98,17 @@ func (l *loaded) replay(d *directory, logs []uint64, config Config) {
 		}
 	}
 	l.resume(d, config)
+}
+
+// endedInInstall reports whether the only log after the last one read is that of a snapshot whose
+// segment was never installed, because the process ended. Then nothing is lost.
+func (l *loaded) endedInInstall(d *directory, logs []uint64, last uint64) bool {
+	later := logs[slices.Index(logs, last)+1:]
+	if len(l.damaged) > 0 || len(later) != 1 || checkSize(d.logPath(later[0]), logHeader) != nil {
+		return false
+	}
+	_, err := os.Stat(d.file(snapshotName))
+	return err == nil
 }
 
 // notComplete records that the table once held more, up to a revision; zero:

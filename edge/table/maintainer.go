@@ -49,6 +49,8 @@ func (m *maintainer) run(t *Table) {
 		case <-retry.C:
 		}
 		t.closeRetired()
+		t.checkFiles()
+		t.judgeDamage()
 		t.fallBack()
 		if err := t.compactIfDue(); err != nil && !errors.Is(err, errStopped) {
 			t.config.Logger.Error("cannot compact table", "error", err)
@@ -59,7 +61,8 @@ func (m *maintainer) run(t *Table) {
 		}
 		t.mu.Unlock()
 		t.closeRetired()
-		if err := m.verify(t); err != nil && !errors.Is(err, errStopped) {
+		if err := m.verify(t); !errors.Is(err, errStopped) {
+			t.judgeDamage()
 			t.fallBack()
 		}
 		t.counts.verifying.Store(m.unverified != nil)

@@ -15,7 +15,8 @@ type memtable struct {
 	index  atomic.Pointer[[]atomic.Uint64] // nil while empty
 	chunks atomic.Pointer[[][]byte]        // each of chunkSize; the first grows up to it
 
-	buckets [link.Buckets / 64]atomic.Uint64 // a bit for each bucket that has entries
+	buckets  bucketSet // those that have entries
+	replaced bucketSet // those of which it has all links
 
 	// The rest is used by the writer only.
 	end     uint64 // offset of the next entry
@@ -77,8 +78,7 @@ func (m *memtable) put(hash uint64, key, value []byte, known knowledge) {
 	if index := m.index.Load(); index == nil || 4*(m.entries.Load()+1) > 3*int64(len(*index)) {
 		m.grow()
 	}
-	bucket := link.Bucket(key)
-	m.buckets[bucket/64].Or(1 << (bucket % 64))
+	m.buckets.add(link.Bucket(key))
 	slot := newSlot(hash, m.append(key, value, known))
 	slots := *m.index.Load()
 	mask := uint64(len(slots) - 1)
@@ -188,7 +188,7 @@ func (m *memtable) each(yield func(offset uint64, key, value []byte, known knowl
 
 // eachOf calls yield with every entry of a bucket, in no order.
 func (m *memtable) eachOf(bucket uint16, yield func(key, value []byte, known knowledge)) {
-	if m.buckets[bucket/64].Load()&(1<<(bucket%64)) == 0 {
+	if !m.buckets.has(bucket) {
 		return
 	}
 	m.each(func(_ uint64, key, value []byte, known knowledge) {
@@ -204,5 +204,8 @@ func (m *memtable) withoutGarbage() *memtable {
 	m.each(func(_ uint64, key, value []byte, known knowledge) {
 		c.put(c.seed.hash(key), key, value, known)
 	})
+	for _, bucket := range m.replaced.list() {
+		c.replaced.add(bucket)
+	}
 	return c
 }

@@ -91,7 +91,10 @@ type segment struct {
 	others *others
 
 	refs    atomic.Int64
-	damaged atomic.Pointer[error] // the first damage found
+	damaged atomic.Pointer[error] // why the segment is to be given up
+
+	damagedBuckets bucketSet // those in which a damaged entry was found
+	judged         []uint16  // of them, those that judgeDamage last saw; guarded by the table's mutex
 }
 
 // openSegment opens a segment file. An errDamaged error means that the file is
@@ -177,6 +180,13 @@ func (b *segment) readHeader(h []byte) (l layout, err error) {
 	return l, nil
 }
 
+// hasHeader reports whether the file still begins with an intact header.
+func (b *segment) hasHeader() bool {
+	var h [headerSize]byte
+	_, err := b.file.ReadAt(h[:], 0)
+	return err == nil && binary.LittleEndian.Uint32(h[headerCRC:]) == crc32.Checksum(h[:headerCRC], castagnoli)
+}
+
 // section reads a part of the file into memory.
 func (b *segment) section(to []byte, start uint64, crc uint32, name string) error {
 	if _, err := b.file.ReadAt(to, int64(start)); err != nil {
@@ -236,14 +246,18 @@ func (b *segment) readIndex(l layout) (err error) {
 // find returns the entry of a key; the value is part of the mapping. Reading it
 // may fault: the caller recovers.
 func (b *segment) find(hash uint64, key []byte) ([]byte, knowledge) {
+	missing := absent
 	at := home(hash, b.slots)
 	for range b.slots { // an intact index has a free slot
 		slot := binary.LittleEndian.Uint64(b.index[slotSize*at:])
 		if slot == 0 {
-			return nil, absent
+			break
 		}
 		if slotMatches(slot, hash) {
-			if value, known := b.read(slotOffset(slot), key); known != absent {
+			value, known := b.read(slotOffset(slot), key)
+			if known == damaged {
+				missing = damaged // it may be the entry of another key
+			} else if known != absent {
 				return value, known
 			}
 		}
@@ -251,7 +265,7 @@ func (b *segment) find(hash uint64, key []byte) ([]byte, knowledge) {
 			at = 0
 		}
 	}
-	return nil, absent
+	return nil, missing
 }
 
 // read reads the entry at an offset if it is the key's. The checksum is verified

@@ -34,7 +34,7 @@ type state struct {
 	active  *memtable
 	frozen  *memtable // nil: no compaction
 	segment *segment  // nil: none yet, or lost
-	gaps    bool      // links may be missing: see Complete
+	gaps    bool      // changes were lost: see Complete
 	others  *others
 }
 
@@ -62,7 +62,11 @@ func (s *state) find(hash uint64, key []byte) ([]byte, knowledge) {
 	if s.segment == nil {
 		return nil, absent
 	}
-	return s.segment.find(hash, key)
+	value, known := s.segment.find(hash, key)
+	if known == damaged {
+		return s.findDamaged(hash, key)
+	}
+	return value, known
 }
 
 // others are the buckets that hold no links; immutable once part of a state.

@@ -135,8 +135,8 @@ func (t *Table) publish() {
 }
 
 // Lookup returns the record of a flat link key. A link that cannot be served by
-// this program, or not at the moment, is found with a nil record. A link that is
-// not found may still exist while the table is not Complete. The record is borrowed:
+// this program, or not at the moment, is found with a nil record. While the table
+// is not Complete, no link is found: any may have changed. The record is borrowed:
 // it is valid until the caller has left, in the sense of Config.Wait. Lookup
 // neither waits nor allocates.
 //
@@ -146,6 +146,9 @@ func (t *Table) publish() {
 // others.
 func (t *Table) Lookup(key []byte) (record link.Record, found bool) {
 	s := t.state.Load()
+	if s.gaps {
+		return nil, false
+	}
 	debug.SetPanicOnFault(true)
 	defer t.recoverFault(s.segment, &record, &found)
 	value, known := s.find(s.seed.hash(key), key)
@@ -155,7 +158,9 @@ func (t *Table) Lookup(key []byte) (record link.Record, found bool) {
 	case absent, gone:
 		return nil, false
 	case damaged:
-		t.damaged(s.segment, damage("an entry fails its checksum"))
+		if s.segment.damagedBuckets.add(link.Bucket(key)) {
+			t.maintainer.notify()
+		}
 	}
 	return nil, true
 }
@@ -214,7 +219,7 @@ func (t *Table) releaseSegment(b *segment) {
 	}
 }
 
-// Each calls yield with every key and value of a bucket, in no order, until
+// Each calls yield with every intact key and value of a bucket, in no order, until
 // it returns false. The value is valid during the call and must not be changed.
 func (t *Table) Each(number uint16, yield func(key string, value []byte) bool) {
 	s, done := t.reading()
