@@ -99,6 +99,7 @@ func Open(ctx context.Context, config Config) (server *Server, err error) {
 	s.details = &details.Store{
 		Dir: filepath.Join(config.Dir, "details"), Days: max(config.DetailDays, 0), Bytes: config.DetailBytes, Logger: config.Logger.With("part", "clicks"),
 		Epoch: func() uint32 { return s.node.Epoch() },
+		Now:   func() time.Time { return s.node.Now() },
 	}
 	if s.node, err = cluster.Load(ctx, s.clusterConfig(closing)); err != nil {
 		return nil, err

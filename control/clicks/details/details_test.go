@@ -306,7 +306,7 @@ func TestRestored(t *testing.T) {
 	for day := clicks.Day(100); day < 104; day++ {
 		l.visit(day, 1500)
 	}
-	before := &details.Store{Dir: dir, Epoch: func() uint32 { return 1 }}
+	before := &details.Store{Dir: dir, Epoch: func() uint32 { return 1 }, Now: noonOf(104)}
 	if err := errors.Join(before.Update(l.read), before.Keep(104)); err != nil {
 		t.Fatal(err)
 	}
@@ -317,7 +317,37 @@ func TestRestored(t *testing.T) {
 		}
 	}
 	for range 2 {
-		l.sum(t, &details.Store{Dir: dir, Epoch: func() uint32 { return 2 }}, 6000)
+		l.sum(t, &details.Store{Dir: dir, Epoch: func() uint32 { return 2 }, Now: noonOf(104)}, 6000)
+	}
+}
+
+func noonOf(day clicks.Day) func() time.Time {
+	return func() time.Time {
+		noon, _ := time.Parse(time.DateTime, day.String()+" 12:00:00")
+		return noon
+	}
+}
+
+// The days that are only in files outlast a restore, also where the state has a few late clicks of one of them.
+func TestRestoreKeepsEveryDay(t *testing.T) {
+	t.Parallel()
+	for _, late := range []bool{false, true} {
+		l, dir := newLog(), t.TempDir()
+		for day := clicks.Day(100); day < 108; day++ {
+			l.visit(day, 100)
+		}
+		before := &details.Store{Dir: dir, Epoch: func() uint32 { return 1 }, Now: noonOf(107)}
+		if err := errors.Join(before.Update(l.read), before.Keep(105)); err != nil {
+			t.Fatal(err)
+		}
+		maps.DeleteFunc(l.blocks, func(day clicks.Day, _ []block) bool { return day < 104 })
+		want := uint64(500)
+		if late {
+			delete(l.writers, 101)
+			l.visit(101, 7)
+			want += 7
+		}
+		l.sum(t, &details.Store{Dir: dir, Epoch: func() uint32 { return 2 }, Now: noonOf(107)}, want)
 	}
 }
 

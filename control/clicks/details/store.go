@@ -33,6 +33,8 @@ type Store struct {
 	// Epoch returns a number that is higher after a restore: the state has some clicks of the files then, and edges
 	// send the newest again. Nil: there are no restores.
 	Epoch func() uint32
+	// Now returns the cluster's time. It is required with Epoch.
+	Now func() time.Time
 
 	mu      sync.Mutex // parts are immutable, so it is not held while they are read
 	days    map[clicks.Day]*day
@@ -75,6 +77,9 @@ func (s *Store) Update(blocks Blocks) error {
 	if err := s.load(); err != nil {
 		return err
 	}
+	if err := s.adopt(blocks); err != nil {
+		return err
+	}
 	var at clicks.Day
 	var rows []clicks.Row
 	end := func() error {
@@ -91,9 +96,6 @@ func (s *Store) Update(blocks Blocks) error {
 		}
 		return s.days[of].read
 	}, func(of clicks.Day, key []byte, spool clicks.Spool, block []byte) error {
-		if err := s.adopt(of); err != nil {
-			return err
-		}
 		if of != at || len(rows) >= someRows {
 			if err := end(); err != nil {
 				return err
@@ -119,30 +121,57 @@ func (s *Store) Update(blocks Blocks) error {
 	return cmp.Or(err, end())
 }
 
-// adopt removes the clicks of another epoch that the state has as well or that edges send again, which they do for
-// stateDays. The state has those from a first day on.
-func (s *Store) adopt(first clicks.Day) error {
+const (
+	// resentDays is for how many days before today edges send their clicks again after a restore.
+	resentDays = 2
+	// wholeDays is how many days before its newest one the state has at most with all their blocks. Of older days it
+	// has only clicks that arrived late.
+	wholeDays = 3
+)
+
+// adopt removes the days of another epoch that the state has as well or that edges send again, once the state has
+// any blocks. Older days are only in the files, and stay.
+func (s *Store) adopt(blocks Blocks) error {
 	if s.adopted || s.Dir == "" || s.Epoch == nil {
 		return nil
 	}
 	name, now := filepath.Join(s.Dir, "epoch"), strconv.Itoa(int(s.Epoch()))
 	known, _ := os.ReadFile(name) // without it, the files may be of any
-	if s.adopted = true; string(known) == now {
+	if string(known) == now {
+		s.adopted = true
 		return nil
 	}
-	if days := slices.Sorted(maps.Keys(s.days)); now != "1" {
-		for _, of := range days {
-			if of >= min(first, days[len(days)-1]-stateDays) {
-				if err := s.remove(of); err != nil {
-					return err
-				}
-			}
+	inState, err := daysOf(blocks)
+	if err != nil || len(inState) == 0 {
+		return err
+	}
+	today, _ := clicks.DayOf(s.Now().UTC())
+	replaced := min(max(inState[0], inState[len(inState)-1]-wholeDays), today-resentDays)
+	for of := range s.days {
+		if now == "1" || of < replaced {
+			continue
+		}
+		if err := s.remove(of); err != nil {
+			return err
 		}
 	}
+	s.adopted = true
 	if err := errors.Join(os.MkdirAll(s.Dir, 0o700), durable.WriteFile(name, []byte(now), 0o600)); err != nil {
 		s.Logger.Warn("cannot store the epoch of click details", "error", err)
 	}
 	return nil
+}
+
+// daysOf returns the days that have blocks, in order.
+func daysOf(blocks Blocks) (days []clicks.Day, err error) {
+	fromFirst := func(clicks.Day) []byte { return nil }
+	err = blocks(fromFirst, func(of clicks.Day, _ []byte, _ clicks.Spool, _ []byte) error {
+		if !slices.Contains(days, of) {
+			days = append(days, of)
+		}
+		return nil
+	})
+	return days, err
 }
 
 // add adds new clicks of a day. The sizes of its last parts at least halve, so that few are read for
