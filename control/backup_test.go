@@ -72,13 +72,19 @@ func TestClusterBackups(t *testing.T) {
 	environment := map[string]string{
 		"SUODI_BACKUP": place, "SUODI_BACKUP_KEY": identity.String(), "SUODI_ADDR": s.APIURL(), "SUODI_TOKEN": s.Token(),
 	}
+	try := func(args ...string) (output string, code int) {
+		said := &bytes.Buffer{}
+		getenv := func(key string) string { return environment[key] }
+		code = cli.Run(t.Context(), cli.Invocation{Args: args, Stdin: &bytes.Buffer{}, Stdout: said, Stderr: said, Getenv: getenv})
+		return said.String(), code
+	}
 	run := func(args ...string) string {
 		t.Helper()
-		said := &bytes.Buffer{}
-		if code := cli.Run(t.Context(), cli.Invocation{Args: args, Stdin: &bytes.Buffer{}, Stdout: said, Stderr: said, Getenv: func(key string) string { return environment[key] }}); code != cli.ExitDone {
+		said, code := try(args...)
+		if code != cli.ExitDone {
 			t.Fatalf("%q ended with %d: %s", args, code, said)
 		}
-		return said.String()
+		return said
 	}
 	at, restored := "--at="+moment.UTC().Format(time.RFC3339), filepath.Join(t.TempDir(), "restored")
 	run("backup", "verify", at)
@@ -86,6 +92,14 @@ func TestClusterBackups(t *testing.T) {
 	run("backup", "now")
 	if list := run("backup", "list"); !strings.Contains(list, "restored and compared") || !strings.Contains(list, "restored once") {
 		t.Errorf("the backups of the cluster and by hand are listed as %s", list)
+	}
+	stranger, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	environment["SUODI_BACKUP_KEY"] = stranger.String()
+	if list, code := try("backup", "list"); code == cli.ExitDone || !strings.Contains(list, "needs another key") {
+		t.Errorf("with another key, the list ends with %d: %s", code, list)
 	}
 	again := config(restored)
 	again.Token = s.Token()
@@ -102,12 +116,60 @@ func TestClusterBackups(t *testing.T) {
 		t.Error("a node starts where a restore was interrupted", s.Close())
 	}
 
-	stranger, err := age.GenerateX25519Identity()
+	if _, err := newest().Restore(t.Context(), store, stranger, t.TempDir(), nil); !errors.Is(err, backup.ErrKey) {
+		t.Errorf("with another key: %v; want ErrKey", err)
+	}
+}
+
+// A store that is emptied gets a new full backup. The status and the metrics say so, and why that fails.
+func TestClusterBackupStoreEmptied(t *testing.T) {
+	t.Parallel()
+	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := newest().Restore(t.Context(), store, stranger, t.TempDir(), nil); !errors.Is(err, backup.ErrKey) {
-		t.Errorf("with another key: %v; want ErrKey", err)
+	place := filepath.Join(t.TempDir(), "backups")
+	folder, err := backup.OpenStore(place, os.Getenv)
+	if err != nil {
+		t.Fatal(err)
+	}
+	store := &faulty{Store: folder}
+	c := config(filepath.Join(t.TempDir(), "node"))
+	c.Backup = backup.Config{
+		Store: store, Key: identity, Every: time.Hour, Keep: backup.DefaultKeep,
+		ChangesEvery: 50 * time.Millisecond, RetryAfter: 50 * time.Millisecond,
+	}
+	s := open(t, c)
+	says := func(path, text string) func() bool {
+		return func() bool { return strings.Contains(ask(t, s, "GET", path, "", http.StatusOK), text) }
+	}
+	await.Until(t, "there is a backup", says("/metrics", "\nsuodi_backup_restorable 1"))
+
+	seen := make(chan struct{})
+	store.mu.Lock()
+	store.faults = append(store.faults,
+		func(context.Context, string, io.Reader) error { return syscall.ENOSPC },
+		func(ctx context.Context, name string, from io.Reader) error {
+			select {
+			case <-seen:
+			case <-ctx.Done():
+			}
+			return folder.Put(ctx, name, from)
+		})
+	store.mu.Unlock()
+	if err := os.Rename(place, place+".gone"); err != nil {
+		t.Fatal(err)
+	}
+	await.Until(t, "the status names the loss", says("/v1/cluster", "the backup store has lost"))
+	await.Until(t, "the status names the failure", says("/v1/cluster", "the last full backup failed"))
+	await.Until(t, "nothing can be restored", says("/metrics", "\nsuodi_backup_restorable 0"))
+	close(seen)
+	await.Until(t, "there is a new backup", says("/metrics", "\nsuodi_backup_restorable 1"))
+	if marks, err := filepath.Glob(filepath.Join(place, "*", "*.full.checked")); err != nil || len(marks) == 0 {
+		t.Errorf("the store has no verified backup (%v)", err)
+	}
+	if !says("/v1/cluster", "the backup store has lost")() {
+		t.Error("the status does not say that the earlier backups are lost")
 	}
 }
 

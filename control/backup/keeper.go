@@ -25,10 +25,11 @@ import (
 const (
 	// changesEvery is the default of Config.ChangesEvery.
 	changesEvery = 30 * time.Second
-	// retryAfter is the default of Config.RetryAfter. Each further time a full backup waits twice as long, up to
-	// a retryShare of Config.Every.
-	retryAfter = 10 * time.Minute
-	retryShare = 8
+	// retryAfter is the default of Config.RetryAfter. Each further time a full backup waits twice as long, since it
+	// may upload much: up to a retryShare of Config.Every, or up to urgentRetry while nothing can be restored.
+	retryAfter  = 15 * time.Second
+	retryShare  = 8
+	urgentRetry = 5 * time.Minute
 	// lookEvery is how often the other nodes look whether it is their turn: what the one that made the backups did not
 	// write is lost with the cluster.
 	lookEvery = time.Second
@@ -67,7 +68,7 @@ type Config struct {
 	Keep  Keep
 	// ChangesEvery is how often changes are written: what came later is lost with the cluster. Default 30 s.
 	ChangesEvery time.Duration
-	// RetryAfter is how long a full backup waits after one that failed, since it may take long; default 10 min.
+	// RetryAfter is how long a full backup waits after one that failed; default 15 s.
 	RetryAfter time.Duration
 	// WithKey also backs up the key for secrets, without which certificates must be ordered anew.
 	WithKey    bool
@@ -79,8 +80,11 @@ type Config struct {
 type Keeper struct {
 	Config
 
-	mu    sync.Mutex
-	known known
+	fullDue chan struct{} // ends the wait for the next full backup; buffers one
+
+	mu      sync.Mutex
+	known   known
+	notices notices
 }
 
 // known is what a keeper knows of this epoch's backups; zero: nothing, or another node makes them.
@@ -92,12 +96,18 @@ type known struct {
 	keyed   bool   // the key for secrets is in the store
 	begun   uint64 // index at which a full backup began
 	gap     bool   // changes are missing after last, which only another full backup closes
+
+	closingGap bool  // the full backup that closes a gap is being made
+	looked     bool  // the store has been listed, or that has failed
+	written    File  // the changes that this node wrote last
+	fullErr    error // why the last try of a full backup failed
+	changesErr error // the same for changes
 }
 
 // New returns a Keeper. Run must be called.
 func New(config Config) *Keeper {
 	config.ChangesEvery, config.RetryAfter = cmp.Or(config.ChangesEvery, changesEvery), cmp.Or(config.RetryAfter, retryAfter)
-	k := &Keeper{Config: config}
+	k := &Keeper{Config: config, fullDue: make(chan struct{}, 1)}
 	config.Registerer.MustRegister(k)
 	return k
 }
@@ -106,35 +116,60 @@ func New(config Config) *Keeper {
 func (k *Keeper) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	running.Go(func() {
-		k.repeat(ctx, "changes", k.ChangesEvery, k.ChangesEvery, k.backUpChanges)
-	})
-	k.repeat(ctx, "everything", k.RetryAfter, max(k.RetryAfter, k.Every/retryShare), k.backUpAll)
+	running.Go(func() { k.watchKey(ctx) })
+	running.Go(func() { k.repeat(ctx, nil, k.changesTurn) })
+	pause := k.RetryAfter
+	k.repeat(ctx, k.fullDue, func(ctx context.Context) time.Duration { return k.fullTurn(ctx, &pause) })
 }
 
-// repeat calls do every ChangesEvery, and after an error when pause has passed, which doubles with each until
-// it is the longest.
-func (k *Keeper) repeat(ctx context.Context, what string, pause, longest time.Duration, do func(context.Context) error) {
-	for next := pause; ; {
-		wait := k.ChangesEvery
-		if !k.Node.BacksUp(ctx) {
-			k.update(func(n *known) { *n = known{} })
-			wait = min(wait, lookEvery)
-		} else {
+// repeat calls turn again and again while this node makes the backups. In between it waits for as long as turn
+// says, or until it is woken.
+func (k *Keeper) repeat(ctx context.Context, wake <-chan struct{}, turn func(context.Context) time.Duration) {
+	for {
+		wait := min(k.ChangesEvery, lookEvery)
+		if k.Node.BacksUp(ctx) {
 			k.update(func(n *known) { n.mine = true })
-			if err := do(ctx); err == nil {
-				next = pause
-			} else if ctx.Err() == nil {
-				wait, next = next, min(2*next, longest)
-				k.Logger.Error("cannot back up, retrying", "what", what, "after", wait, "error", err)
-			}
+			k.note(func(n *notices) { n.otherKey = false })
+			wait = turn(ctx)
+		} else {
+			k.update(func(n *known) { *n = known{} })
 		}
 		select {
 		case <-time.After(wait):
+		case <-wake:
 		case <-ctx.Done():
 			return
 		}
 	}
+}
+
+// changesTurn backs up the changes, and returns how long to wait.
+func (k *Keeper) changesTurn(ctx context.Context) time.Duration {
+	err := k.backUpChanges(ctx)
+	k.update(func(n *known) { n.changesErr = err })
+	if err != nil && ctx.Err() == nil {
+		k.Logger.Error("cannot back up, retrying", "what", "changes", "after", k.ChangesEvery, "error", err)
+	}
+	return k.ChangesEvery
+}
+
+// fullTurn makes a full backup if one is due, and returns how long to wait. After an error that is pause, which it
+// then doubles.
+func (k *Keeper) fullTurn(ctx context.Context, pause *time.Duration) time.Duration {
+	err := k.backUpAll(ctx)
+	n := k.update(func(n *known) { n.fullErr = err })
+	if err == nil || ctx.Err() != nil {
+		*pause = k.RetryAfter
+		return k.ChangesEvery
+	}
+	longest := k.Every / retryShare
+	if !n.restorable() {
+		longest = min(longest, urgentRetry)
+	}
+	wait := min(*pause, max(longest, k.RetryAfter))
+	*pause = 2 * wait
+	k.Logger.Error("cannot back up, retrying", "what", "everything", "after", wait, "error", err)
+	return wait
 }
 
 // update changes what is known, and returns it.
@@ -152,7 +187,9 @@ func (k *Keeper) now() known { return k.update(func(*known) {}) }
 func (k *Keeper) files(ctx context.Context) ([]File, error) {
 	all, err := List(ctx, k.Store)
 	files, epoch, before := all[k.Node.ClusterID()], k.Node.Epoch(), k.now().last
+	k.noteReturned(files)
 	n := k.update(func(n *known) {
+		n.looked = true
 		stored := uint64(0)
 		for _, f := range files {
 			switch {
@@ -173,7 +210,11 @@ func (k *Keeper) files(ctx context.Context) ([]File, error) {
 	})
 	if n.last != before {
 		// No single key would restore changes that follow on a file with another one, and none follow on damaged ones.
-		wrongKey := errors.Is(open(ctx, k.Store, k.Key, n.last, func(io.Reader) error { return nil }), ErrKey)
+		wrongKey := errors.Is(TryKey(ctx, k.Store, k.Key, n.last), ErrKey)
+		if wrongKey {
+			k.Logger.Warn("the newest backup has another key, making a full backup with this node's", "file", n.last.name())
+			k.note(func(noted *notices) { noted.changedKey = notice{n.last, time.Now()} })
+		}
 		if wrongKey || n.changes.To > n.last.To && isDamage(ctx, open(ctx, k.Store, k.Key, n.changes, readAll)) {
 			k.update(func(n *known) { n.gap = true })
 		}
@@ -189,6 +230,9 @@ func (k *Keeper) isDue(last File) bool {
 
 // backUpChanges writes the changes since the last ones.
 func (k *Keeper) backUpChanges(ctx context.Context) error {
+	if err := k.checkStore(ctx); err != nil {
+		return err
+	}
 	n := k.now()
 	if n.changes.To == 0 || k.isDue(n.last) { // somebody may have made a full backup by hand
 		if _, err := k.files(ctx); err != nil {
@@ -215,7 +259,7 @@ func (k *Keeper) backUpChanges(ctx context.Context) error {
 		k.update(func(n *known) { n.changes, n.gap = f, true })
 	}
 	if err == nil {
-		k.update(func(n *known) { n.changes = f })
+		k.update(func(n *known) { n.changes, n.written = f, f })
 	}
 	return err
 }
@@ -234,7 +278,8 @@ func (k *Keeper) backUpAll(ctx context.Context) error {
 		return nil
 	}
 	applied, began := k.Node.Applied(), time.Now()
-	k.update(func(n *known) { n.begun, n.gap = applied, false })
+	k.update(func(n *known) { n.begun, n.gap, n.closingGap = applied, false, n.gap })
+	defer k.update(func(n *known) { n.closingGap = false })
 	if err := k.backUp(ctx, applied); err != nil {
 		k.update(func(after *known) { after.gap = after.gap || n.gap })
 		return err

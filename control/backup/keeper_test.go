@@ -85,6 +85,7 @@ func TestKnown(t *testing.T) {
 }
 
 // After the key was changed, a full backup is due: no single key would restore changes that follow on an older one.
+// A node says so, whether or not it makes the backups.
 func TestChangedKey(t *testing.T) {
 	t.Parallel()
 	store, last := folder(t.TempDir()), file(full, time.Now().UTC().Truncate(time.Second), 1, 0, 10)
@@ -93,8 +94,11 @@ func TestChangedKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, key := range keys {
-		k := &Keeper{Config: Config{Node: node{}, Store: store, Key: key}}
-		if _, err := k.files(t.Context()); err != nil || k.now().gap != (i == 1) {
+		k := &Keeper{Config: Config{Node: node{}, Store: store, Key: key, Logger: slog.New(slog.DiscardHandler)}}
+		if err := k.tryKey(t.Context()); err != nil || len(k.Problems()) != i {
+			t.Errorf("key %d, while another node makes the backups: %q (%v)", i, k.Problems(), err)
+		}
+		if _, err := k.files(t.Context()); err != nil || k.now().gap != (i == 1) || len(k.Problems()) != 2*i {
 			t.Errorf("key %d: %+v (%v)", i, k.now(), err)
 		}
 	}

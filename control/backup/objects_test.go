@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -62,7 +63,10 @@ func (b *bucket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			all += fmt.Sprintf("<Contents><Key>%s</Key><Size>%d</Size></Contents>", name, len(data))
 		}
 		reply("ListBucketResult", all)
+	case b.objects[name] == nil:
+		w.WriteHeader(http.StatusNotFound)
 	default:
+		w.Header().Set("Content-Length", strconv.Itoa(len(b.objects[name])))
 		w.Header().Set("Last-Modified", time.Now().UTC().Format(http.TimeFormat))
 		w.Header().Set("ETag", `"1"`)
 		_, _ = w.Write(b.objects[name])
@@ -147,6 +151,12 @@ func TestClusterObjects(t *testing.T) {
 	}))
 	if slices.Sort(names); err != nil || !slices.Equal(names, []string{"c1/busy", "c1/whole"}) || len(b.uploads) != 1 {
 		t.Errorf("%v: there are %q, and %d parts", err, names, len(b.uploads))
+	}
+	if size, err := store.Size(t.Context(), "c1/whole"); err != nil || size != int64(len(text)) {
+		t.Errorf("the size is %d (%v)", size, err)
+	}
+	if _, err := store.Size(t.Context(), gone); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the size of a file that is not there: %v", err)
 	}
 	from, err := store.Open(t.Context(), "c1/whole")
 	if err != nil {

@@ -130,6 +130,11 @@ func open(ctx context.Context, store Store, key *age.X25519Identity, f File, rea
 	return nil
 }
 
+// TryKey returns ErrKey if a file was encrypted with another key. It reads only the file's beginning.
+func TryKey(ctx context.Context, store Store, key *age.X25519Identity, f File) error {
+	return open(ctx, store, key, f, func(io.Reader) error { return nil })
+}
+
 func readAll(r io.Reader) error {
 	_, err := io.Copy(io.Discard, r)
 	return err

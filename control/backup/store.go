@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"path"
@@ -25,6 +26,8 @@ type Store interface {
 	// List calls found with the name and size of every file.
 	List(ctx context.Context, found func(name string, size int64)) error
 	Open(ctx context.Context, name string) (io.ReadCloser, error)
+	// Size returns a file's size in bytes, or fs.ErrNotExist.
+	Size(ctx context.Context, name string) (int64, error)
 	// Put makes a file, whole or not at all.
 	Put(ctx context.Context, name string, from io.Reader) error
 	// Delete deletes a file, if it is there.
@@ -168,6 +171,14 @@ func (f folder) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	return cancelled{file, file, ctx}, nil
 }
 
+func (f folder) Size(_ context.Context, name string) (int64, error) {
+	info, err := os.Stat(f.path(name))
+	if err != nil {
+		return 0, err
+	}
+	return info.Size(), nil
+}
+
 func (f folder) Put(ctx context.Context, name string, from io.Reader) (err error) {
 	to := f.path(name)
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
@@ -229,6 +240,14 @@ func (o *objects) List(ctx context.Context, found func(name string, size int64))
 
 func (o *objects) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	return o.client.GetObject(ctx, o.bucket, o.prefix+name, minio.GetObjectOptions{})
+}
+
+func (o *objects) Size(ctx context.Context, name string) (int64, error) {
+	info, err := o.client.StatObject(ctx, o.bucket, o.prefix+name, minio.StatObjectOptions{})
+	if minio.ToErrorResponse(err).StatusCode == http.StatusNotFound {
+		return 0, fmt.Errorf("%s: %w", name, fs.ErrNotExist)
+	}
+	return info.Size, err
 }
 
 func (o *objects) Put(ctx context.Context, name string, from io.Reader) error {

@@ -93,5 +93,8 @@ func (n *Node) status() *peerpb.StatusResponse {
 		answer.Error = err.Error()
 	}
 	proto.Merge(answer, n.examined.Load().found)
+	if problems, ok := n.backups.Load().(func() []string); ok {
+		answer.BackupProblems = problems()
+	}
 	return answer
 }

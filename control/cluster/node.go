@@ -88,6 +88,7 @@ type Node struct {
 	inForce    atomic.Uint32              // the cluster version as last read; it never decreases
 	formed     atomic.Bool                // all voters of a new cluster have joined
 	examined   atomic.Pointer[examined]   // what examine found
+	backups    atomic.Value               // a func() []string, see ReportBackupProblems
 	breakers   sync.Map                   // *feed.Breaker for each other node, by its ID
 	jumps      *clockJumpDetector         // of this node's own clock
 	upgrade    *upgrade                   // since when this program runs here

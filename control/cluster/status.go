@@ -143,6 +143,9 @@ func (n *Node) hints(health []MemberHealth, wanted, voters, alive int, leader st
 		for _, problem := range h.Status.GetProblems() {
 			hints = append(hints, fmt.Sprintf("on node %s's machine: %s", h.ID, problem))
 		}
+		for _, problem := range h.Status.GetBackupProblems() {
+			hints = append(hints, fmt.Sprintf("backups on node %s: %s", h.ID, problem))
+		}
 		if at := h.Status.GetTime(); at != 0 && n.config.Now().Sub(time.Unix(0, at)).Abs() > maxSkew {
 			hints = append(hints, fmt.Sprintf("the clocks of nodes %s and %s differ: synchronize the clocks of all machines (NTP)", h.ID, n.id))
 		}
@@ -194,6 +197,9 @@ func (n *Node) DiskSpace() (free, size uint64, err error) { return n.config.Disk
 
 // Applied returns the index of the last change that this node has applied.
 func (n *Node) Applied() uint64 { return n.store.Applied() }
+
+// ReportBackupProblems sets the function that says what is wrong with the backups, for the cluster's status.
+func (n *Node) ReportBackupProblems(problems func() []string) { n.backups.Store(problems) }
 
 // BacksUp reports whether this node makes the cluster's backups now: of the healthy nodes that are set up for it
 // the first one that does not lead, or else the leader.

@@ -87,8 +87,12 @@ func (b *backups) read(ctx context.Context, c *command.Line) error {
 	case b.of == "" && len(ids) > 1:
 		return usage.New("there are backups of several clusters; choose one with --cluster: " + strings.Join(ids, ", "))
 	}
-	if b.files = all[b.of]; len(b.files) == 0 {
+	b.files = all[b.of]
+	if len(b.files) == 0 {
 		return fmt.Errorf("%s has no backups", b.address)
+	}
+	if len(backup.Chains(b.files)) == 0 {
+		return fmt.Errorf("%s has no full backup, so nothing can be restored; `suodi cluster status` says why", b.address)
 	}
 	return nil
 }
@@ -148,36 +152,71 @@ func (b *backups) listCommand(c *command.Line) *cobra.Command {
 			if err := b.read(cmd.Context(), c); err != nil {
 				return err
 			}
-			chains := backup.Chains(b.files)
-			if c.JSON {
-				type listed struct {
-					At       time.Time `json:"at"`
-					Until    time.Time `json:"until"`
-					Epoch    uint32    `json:"epoch"`
-					Bytes    int64     `json:"bytes"`
-					Checked  bool      `json:"checked"`
-					Compared bool      `json:"compared"`
-				}
-				all := make([]listed, len(chains))
-				for i, chain := range chains {
-					all[i] = listed{chain.Full.At, chain.Until(), chain.Full.Epoch, chain.Full.Size, chain.Full.Checked, chain.Full.Compared}
-				}
-				return c.WriteJSON(map[string]any{"cluster": b.of, "backups": all})
+			all, err := b.list(cmd.Context())
+			if err != nil {
+				return err
 			}
-			var rows [][]string
-			for _, chain := range chains {
-				state := "not checked"
-				switch {
-				case chain.Full.Compared:
-					state = "restored and compared"
-				case chain.Full.Checked:
-					state = "restored once"
-				}
-				rows = append(rows, []string{output.Time(chain.Full.At), output.Time(chain.Until()), strconv.FormatInt(chain.Full.Size>>20+1, 10) + " MiB", state})
+			if err := b.print(c, all); err != nil {
+				return err
 			}
-			return c.Table("FROM", "UNTIL", "SIZE", "STATE").Write(rows)
+			if all[0].OtherKey {
+				return fmt.Errorf("the newest backup: %w", backup.ErrKey)
+			}
+			return nil
 		},
 	}
+}
+
+// listedBackup is a full backup with the changes that follow on it.
+type listedBackup struct {
+	At         time.Time `json:"at"`
+	Until      time.Time `json:"until"`
+	Epoch      uint32    `json:"epoch"`
+	Bytes      int64     `json:"bytes"`
+	Checked    bool      `json:"checked"`
+	Compared   bool      `json:"compared"`
+	OtherKey   bool      `json:"other_key"`
+	Unreadable bool      `json:"unreadable"`
+}
+
+func (l listedBackup) state() string {
+	switch {
+	case l.OtherKey:
+		return "needs another key"
+	case l.Unreadable:
+		return "cannot be read"
+	case l.Compared:
+		return "restored and compared"
+	case l.Checked:
+		return "restored once"
+	}
+	return "not checked"
+}
+
+// list returns the backups, the newest first, and tries the key on each.
+func (b *backups) list(ctx context.Context) (all []listedBackup, err error) {
+	for _, chain := range backup.Chains(b.files) {
+		full := chain.Full
+		err := backup.TryKey(ctx, b.store, b.key, full)
+		otherKey := errors.Is(err, backup.ErrKey)
+		all = append(all, listedBackup{
+			At: full.At, Until: chain.Until(), Epoch: full.Epoch, Bytes: full.Size,
+			Checked: full.Checked, Compared: full.Compared, OtherKey: otherKey, Unreadable: err != nil && !otherKey,
+		})
+	}
+	return all, ctx.Err()
+}
+
+func (b *backups) print(c *command.Line, all []listedBackup) error {
+	if c.JSON {
+		return c.WriteJSON(map[string]any{"cluster": b.of, "backups": all})
+	}
+	var rows [][]string
+	for _, one := range all {
+		size := strconv.FormatInt(one.Bytes>>20+1, 10) + " MiB"
+		rows = append(rows, []string{output.Time(one.At), output.Time(one.Until), size, one.state()})
+	}
+	return c.Table("FROM", "UNTIL", "SIZE", "STATE").Write(rows)
 }
 
 func (b *backups) nowCommand(c *command.Line) *cobra.Command {
@@ -185,7 +224,8 @@ func (b *backups) nowCommand(c *command.Line) *cobra.Command {
 		Use: "now", Short: "Make a full backup now, and test it by restoring it", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
 		Long: `Make a full backup now, from any node, and test it by restoring it into a folder in
 TMPDIR. A token with the backup scope is enough, so a scheduled job on another machine can
-run this.`,
+run this. The backup goes to the store that this command is given, and does not replace
+those that the nodes make.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx := cmd.Context()
 			if err := b.open(c); err != nil {

@@ -989,34 +989,35 @@ func (*StatusRequest) Descriptor() ([]byte, []int) {
 }
 
 type StatusResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	Version       string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"` // of the program, for people
-	State         string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`     // Raft state: Follower, Candidate, Leader
-	Term          uint64                 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`
-	Applied       uint64                 `protobuf:"varint,5,opt,name=applied,proto3" json:"applied,omitempty"`
-	LeaderId      string                 `protobuf:"bytes,6,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"` // as known to the node
-	Contact       int64                  `protobuf:"varint,7,opt,name=contact,proto3" json:"contact,omitempty"`                  // nanoseconds since the last contact from the leader; -1: never
-	Api           string                 `protobuf:"bytes,8,opt,name=api,proto3" json:"api,omitempty"`                           // URL of its admin API
-	Feed          string                 `protobuf:"bytes,9,opt,name=feed,proto3" json:"feed,omitempty"`                         // address of its feed
-	Epoch         uint32                 `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	Edges         uint32                 `protobuf:"varint,11,opt,name=edges,proto3" json:"edges,omitempty"` // number of connected edges
-	LastLog       uint64                 `protobuf:"varint,12,opt,name=last_log,json=lastLog,proto3" json:"last_log,omitempty"`
-	Error         string                 `protobuf:"bytes,13,opt,name=error,proto3" json:"error,omitempty"`                                        // why the node does not work
-	LatestVersion uint32                 `protobuf:"varint,14,opt,name=latest_version,json=latestVersion,proto3" json:"latest_version,omitempty"`  // the newest cluster version that its program knows; absent: 1
-	UpgradedAt    int64                  `protobuf:"varint,15,opt,name=upgraded_at,json=upgradedAt,proto3" json:"upgraded_at,omitempty"`           // when it first ran this version, seconds since 1970-01-01 UTC
-	DiskFull      bool                   `protobuf:"varint,16,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`                 // it has no disk space for changes
-	Time          int64                  `protobuf:"varint,17,opt,name=time,proto3" json:"time,omitempty"`                                         // its own clock, nanoseconds since 1970-01-01 UTC
-	BacksUp       bool                   `protobuf:"varint,500,opt,name=backs_up,json=backsUp,proto3" json:"backs_up,omitempty"`                   // it is set up to make the cluster's backups
-	CatchingUp    bool                   `protobuf:"varint,210,opt,name=catching_up,json=catchingUp,proto3" json:"catching_up,omitempty"`          // it cannot answer with the newest state yet; older nodes never say so
-	Unreachable   []string               `protobuf:"bytes,825,rep,name=unreachable,proto3" json:"unreachable,omitempty"`                           // ids of the members that have not answered it for some seconds
-	Problems      []string               `protobuf:"bytes,826,rep,name=problems,proto3" json:"problems,omitempty"`                                 // of its machine
-	DiskFree      uint64                 `protobuf:"varint,827,opt,name=disk_free,json=diskFree,proto3" json:"disk_free,omitempty"`                // bytes
-	CommitTime    int64                  `protobuf:"varint,828,opt,name=commit_time,json=commitTime,proto3" json:"commit_time,omitempty"`          // nanoseconds that changes took lately, while it led
-	WaitingEvents uint64                 `protobuf:"varint,829,opt,name=waiting_events,json=waitingEvents,proto3" json:"waiting_events,omitempty"` // for webhooks; only the leader knows them
-	BackedUp      int64                  `protobuf:"varint,830,opt,name=backed_up,json=backedUp,proto3" json:"backed_up,omitempty"`                // until when changes are backed up, seconds since 1970-01-01 UTC; 0: another node makes the backups
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	NodeId         string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	Version        string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"` // of the program, for people
+	State          string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`     // Raft state: Follower, Candidate, Leader
+	Term           uint64                 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`
+	Applied        uint64                 `protobuf:"varint,5,opt,name=applied,proto3" json:"applied,omitempty"`
+	LeaderId       string                 `protobuf:"bytes,6,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"` // as known to the node
+	Contact        int64                  `protobuf:"varint,7,opt,name=contact,proto3" json:"contact,omitempty"`                  // nanoseconds since the last contact from the leader; -1: never
+	Api            string                 `protobuf:"bytes,8,opt,name=api,proto3" json:"api,omitempty"`                           // URL of its admin API
+	Feed           string                 `protobuf:"bytes,9,opt,name=feed,proto3" json:"feed,omitempty"`                         // address of its feed
+	Epoch          uint32                 `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Edges          uint32                 `protobuf:"varint,11,opt,name=edges,proto3" json:"edges,omitempty"` // number of connected edges
+	LastLog        uint64                 `protobuf:"varint,12,opt,name=last_log,json=lastLog,proto3" json:"last_log,omitempty"`
+	Error          string                 `protobuf:"bytes,13,opt,name=error,proto3" json:"error,omitempty"`                                       // why the node does not work
+	LatestVersion  uint32                 `protobuf:"varint,14,opt,name=latest_version,json=latestVersion,proto3" json:"latest_version,omitempty"` // the newest cluster version that its program knows; absent: 1
+	UpgradedAt     int64                  `protobuf:"varint,15,opt,name=upgraded_at,json=upgradedAt,proto3" json:"upgraded_at,omitempty"`          // when it first ran this version, seconds since 1970-01-01 UTC
+	DiskFull       bool                   `protobuf:"varint,16,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`                // it has no disk space for changes
+	Time           int64                  `protobuf:"varint,17,opt,name=time,proto3" json:"time,omitempty"`                                        // its own clock, nanoseconds since 1970-01-01 UTC
+	BacksUp        bool                   `protobuf:"varint,500,opt,name=backs_up,json=backsUp,proto3" json:"backs_up,omitempty"`                  // it is set up to make the cluster's backups
+	BackupProblems []string               `protobuf:"bytes,501,rep,name=backup_problems,json=backupProblems,proto3" json:"backup_problems,omitempty"`
+	CatchingUp     bool                   `protobuf:"varint,210,opt,name=catching_up,json=catchingUp,proto3" json:"catching_up,omitempty"`          // it cannot answer with the newest state yet; older nodes never say so
+	Unreachable    []string               `protobuf:"bytes,825,rep,name=unreachable,proto3" json:"unreachable,omitempty"`                           // ids of the members that have not answered it for some seconds
+	Problems       []string               `protobuf:"bytes,826,rep,name=problems,proto3" json:"problems,omitempty"`                                 // of its machine
+	DiskFree       uint64                 `protobuf:"varint,827,opt,name=disk_free,json=diskFree,proto3" json:"disk_free,omitempty"`                // bytes
+	CommitTime     int64                  `protobuf:"varint,828,opt,name=commit_time,json=commitTime,proto3" json:"commit_time,omitempty"`          // nanoseconds that changes took lately, while it led
+	WaitingEvents  uint64                 `protobuf:"varint,829,opt,name=waiting_events,json=waitingEvents,proto3" json:"waiting_events,omitempty"` // for webhooks; only the leader knows them
+	BackedUp       int64                  `protobuf:"varint,830,opt,name=backed_up,json=backedUp,proto3" json:"backed_up,omitempty"`                // until when changes are backed up, seconds since 1970-01-01 UTC; 0: another node makes the backups
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -1173,6 +1174,13 @@ func (x *StatusResponse) GetBacksUp() bool {
 		return x.BacksUp
 	}
 	return false
+}
+
+func (x *StatusResponse) GetBackupProblems() []string {
+	if x != nil {
+		return x.BackupProblems
+	}
+	return nil
 }
 
 func (x *StatusResponse) GetCatchingUp() bool {
@@ -1565,7 +1573,7 @@ const file_peer_peerpb_peer_proto_rawDesc = "" +
 	"\x06voters\x18\x03 \x01(\rH\x00R\x06votersB\b\n" +
 	"\x06change\"\x10\n" +
 	"\x0eChangeResponse\"\x0f\n" +
-	"\rStatusRequest\"\xbe\x05\n" +
+	"\rStatusRequest\"\xe8\x05\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x14\n" +
@@ -1586,7 +1594,8 @@ const file_peer_peerpb_peer_proto_rawDesc = "" +
 	"upgradedAt\x12\x1b\n" +
 	"\tdisk_full\x18\x10 \x01(\bR\bdiskFull\x12\x12\n" +
 	"\x04time\x18\x11 \x01(\x03R\x04time\x12\x1a\n" +
-	"\bbacks_up\x18\xf4\x03 \x01(\bR\abacksUp\x12 \n" +
+	"\bbacks_up\x18\xf4\x03 \x01(\bR\abacksUp\x12(\n" +
+	"\x0fbackup_problems\x18\xf5\x03 \x03(\tR\x0ebackupProblems\x12 \n" +
 	"\vcatching_up\x18\xd2\x01 \x01(\bR\n" +
 	"catchingUp\x12!\n" +
 	"\vunreachable\x18\xb9\x06 \x03(\tR\vunreachable\x12\x1b\n" +
