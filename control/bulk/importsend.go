@@ -84,6 +84,9 @@ func (m *importRun) split(ctx context.Context, chunks chan<- chunk) error {
 		return nil
 	}
 	for {
+		if err := ctx.Err(); err != nil { // a workbook is read from memory, which does not fail when the client has left
+			return err
+		}
 		record, err := m.reader.Next()
 		if first {
 			m.mu.Lock()

@@ -12,10 +12,11 @@ import (
 // sites is a source of the redir directives of a Caddyfile. A record has the site's address on a line
 // before the directive, and the block around it, if it is in one.
 type sites struct {
-	from   *framer
-	site   string   // its address, followed by any others that it has
-	blocks []string // open ones within the site
-	inside bool     // the braces of a site
+	from    *framer
+	site    string   // its address, followed by any others that it has
+	blocks  []string // open ones within the site
+	nesting nesting
+	inside  bool // the braces of a site
 }
 
 // redirDirective matches a redirect in a Caddyfile.
@@ -37,10 +38,14 @@ func (s *sites) next() (Record, error) {
 		case words[0] == "}":
 			if len(s.blocks) > 0 {
 				s.blocks = s.blocks[:len(s.blocks)-1]
+				s.nesting.leave()
 			} else {
 				s.inside = false
 			}
 		case words[len(words)-1] == "{" && s.inside:
+			if err := s.nesting.enter(len(data)); err != nil {
+				return Record{}, err
+			}
 			s.blocks = append(s.blocks, strings.Join(words[:len(words)-1], " "))
 		case words[len(words)-1] == "{":
 			s.inside, s.site = true, strings.Join(append([]string{siteOf(words[0])}, words[1:len(words)-1]...), " ")

@@ -75,6 +75,9 @@ var besideNames = strings.NewReplacer(" ", "", "_", "", "-", "", ".", "", "\u00a
 // parseColumns parses a row of CSV.
 func (r *Reader) parseColumns(row *Row, columns []column, text string) error {
 	values := appendFields(make([]string, 0, len(columns)), text, r.options.Delimiter)
+	if len(values) > MaxCells {
+		return errCells
+	}
 	switch r.format {
 	case CloudflareCSV:
 		return parseCloudflare(row, inOrder(columns, values))

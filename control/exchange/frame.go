@@ -10,6 +10,8 @@ import (
 const (
 	// MaxRecord is the greatest length of a record, in bytes.
 	MaxRecord = 1 << 20
+	// MaxCells is the greatest number of cells in a row, as in Excel.
+	MaxCells = 1 << 14
 	// maxQuoted is how far a record may continue after an unclosed quote, in
 	// bytes. Then the reader goes back to the end of the line, at most once per
 	// maxQuoted bytes.
@@ -21,6 +23,7 @@ const (
 // Errors of a single record. Reading continues after it.
 var (
 	errTooLong = fmt.Errorf("is longer than %d KiB; shorten it", MaxRecord>>10)
+	errCells   = fmt.Errorf("has more than %d columns; write each link on a line of its own", MaxCells)
 	errStray   = errors.New("has a quote that is never closed; write a quote inside a quoted field as two quotes")
 	errNUL     = errors.New("has a NUL byte; save the file as UTF-8 text")
 	errCutRow  = errors.New("is the last row and has fewer columns than the others; fetch the file again, or end the row with a line break if it is complete")
@@ -87,8 +90,9 @@ func (f *framer) next() (record []byte, line int64, err, end error) {
 	case open:
 		// The quote was never closed: only its first line is lost.
 		length, err = bytes.IndexAny(f.buf[f.start:], "\r\n"), errStray
-		if length < 0 {
-			length = len(f.buf) - f.start
+		if length < 0 { // the line is longer than what was read of it
+			f.discard()
+			return nil, line, errStray, nil
 		}
 		lines = 0
 	case length > MaxRecord:
@@ -205,9 +209,9 @@ func (f *framer) discard() {
 	}
 }
 
-// appendFields appends the fields of a row of CSV to dst.
+// appendFields appends the fields of a row of CSV to dst, but at most one more than MaxCells.
 func appendFields(dst []string, row string, comma byte) []string {
-	for {
+	for len(dst) <= MaxCells {
 		if len(row) > 0 && row[0] == '"' {
 			field, rest := cutQuoted(row)
 			dst = append(dst, field)
@@ -234,6 +238,7 @@ func appendFields(dst []string, row string, comma byte) []string {
 		}
 		row = row[n+1:]
 	}
+	return dst
 }
 
 // cutQuoted returns the text of the quoted field that row begins with, and what

@@ -21,10 +21,11 @@ import (
 type directives struct {
 	from       *framer
 	containers [][]byte // open ones, the outermost first
-	conditions []byte   // that apply to the next rule only
-	leader     []byte   // a rule that the next ones depend on
-	led        int      // number of these rules left
-	base       []byte   // the last RewriteBase, to which relative destinations belong
+	nesting    nesting
+	conditions []byte // that apply to the next rule only
+	leader     []byte // a rule that the next ones depend on
+	led        int    // number of these rules left
+	base       []byte // the last RewriteBase, to which relative destinations belong
 }
 
 var (
@@ -54,37 +55,53 @@ func (d *directives) next() (Record, error) {
 		case err != nil:
 			return Record{Number: uint64(line), err: err}, nil
 		}
+		if len(whole) > MaxRecord { // only its end is still of interest
+			whole = whole[:MaxRecord+1]
+		}
 		whole = append(whole, data...)
 		if rest, goesOn := bytes.CutSuffix(whole, []byte(`\`)); goesOn {
 			whole = append(rest, ' ')
 			continue
+		}
+		if len(whole) > MaxRecord {
+			return Record{Number: uint64(last), err: errTooLong}, nil
 		}
 		directive := bytes.TrimSpace(whole)
 		whole = nil
 		switch {
 		case len(directive) == 0 || directive[0] == '#':
 		case directive[0] == '<':
-			d.enter(directive)
+			if err := d.enter(directive); err != nil {
+				return Record{}, err
+			}
 		case baseDirective.Match(directive):
 			d.base = append(bytes.Clone(directive), '\n')
 		case conditionDirective.Match(directive):
-			d.conditions = append(append(d.conditions, directive...), '\n')
+			if len(d.conditions) <= MaxRecord {
+				d.conditions = append(append(d.conditions, directive...), '\n')
+			}
+		case len(d.conditions) > MaxRecord && ruleDirective.Match(directive):
+			d.limited(directive) // later rules may depend on it
+			return Record{Number: uint64(last), err: errTooLong}, nil
 		default:
 			return Record{Number: uint64(last), data: d.limited(directive)}, nil
 		}
 	}
 }
 
-// enter notes that a container begins or ends.
-func (d *directives) enter(directive []byte) {
+// enter notes that a container begins or ends. An error ends the file.
+func (d *directives) enter(directive []byte) error {
 	found := containerDirective.FindSubmatch(directive)
 	switch {
 	case found == nil:
 	case len(found[1]) == 0:
 		d.containers = append(d.containers, directive)
+		return d.nesting.enter(len(directive))
 	case len(d.containers) > 0:
 		d.containers = d.containers[:len(d.containers)-1]
+		d.nesting.leave()
 	}
+	return nil
 }
 
 // limited returns a directive after the lines that restrict it.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"suodi/control/link"
+	"suodi/control/shape"
 )
 
 // moreFields are the settings of links without a column of their own in native
@@ -54,6 +55,9 @@ func isPlainQuota(q *link.Quota) bool { return q.WhenUnsure == "" || q.WhenUnsur
 
 // setMore parses the column more.
 func setMore(row *Row, name, value string) *link.FieldError {
+	if shape.CheckJSON(value, shape.MaxValues) != nil {
+		return link.Refuse(name, value, "is not a JSON object with link fields", "keep the exported value, or leave it empty")
+	}
 	read := struct {
 		link.Link
 		VisitsLeft *uint64 `json:"visits_left"`

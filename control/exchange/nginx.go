@@ -16,12 +16,13 @@ import (
 // entries of maps. A record has the words of a directive on a line each, after those of each block around it, with an
 // empty line between them.
 type nginxBlocks struct {
-	from   *framer
-	line   uint64
-	rest   string     // of the line
-	blocks [][]string // open ones, the outermost first
-	host   string     // the server's name
-	others []string   // its further names
+	from    *framer
+	line    uint64
+	rest    string     // of the line
+	blocks  [][]string // open ones, the outermost first
+	nesting nesting
+	host    string   // the server's name
+	others  []string // its further names
 }
 
 // nginxDirective matches a redirect in an nginx configuration.
@@ -29,6 +30,7 @@ var nginxDirective = regexp.MustCompile(`(?m)^\s*(?:server\s*\{|location\s[^{\n]
 
 func (s *nginxBlocks) next() (Record, error) {
 	var words []string
+	size := 0 // of the directive, including words that were not kept
 	for {
 		s.rest = strings.TrimSpace(s.rest)
 		if s.rest == "" || s.rest[0] == '#' {
@@ -51,29 +53,47 @@ func (s *nginxBlocks) next() (Record, error) {
 			if len(words) > 0 && words[0] == "server" {
 				s.host, s.others = "", nil
 			}
-			s.rest, s.blocks, words = s.rest[1:], append(s.blocks, words), nil
+			if err := s.nesting.enter(size); err != nil {
+				return Record{}, err
+			}
+			s.rest, s.blocks, words, size = s.rest[1:], append(s.blocks, words), nil, 0
 		case '}':
-			s.rest, s.blocks, words = s.rest[1:], s.blocks[:max(0, len(s.blocks)-1)], nil
+			s.nesting.leave()
+			s.rest, s.blocks, words, size = s.rest[1:], s.blocks[:max(0, len(s.blocks)-1)], nil, 0
 			if len(s.blocks) == 0 {
 				s.host, s.others = "", nil
 			}
 		case ';':
 			s.rest = s.rest[1:]
-			if record, ok := s.record(words); ok {
+			record, ok := s.record(words)
+			if ok && size > MaxRecord {
+				return Record{Number: s.line, err: errTooLong}, nil
+			}
+			if ok {
 				return record, nil
 			}
-			words = nil
+			words, size = nil, 0
 		default:
-			var word string
-			quoted := s.rest[0] == '"' || s.rest[0] == '\''
-			if word, s.rest = nginxWord(s.rest); !quoted {
-				if cut := strings.IndexAny(word, "{}"); cut >= 0 && !strings.HasPrefix(word, "$") && !strings.Contains(word, "${") { // location /a{
-					word, s.rest = word[:cut], word[cut:]+s.rest
-				}
+			word := s.word()
+			size += len(word) + 1
+			if len(words) == 0 || size <= MaxRecord {
+				words = append(words, word)
 			}
-			words = append(words, strings.ReplaceAll(word, "\n", " "))
 		}
 	}
+}
+
+// word takes the next word from the line. It is a copy, which does not keep the line in memory.
+func (s *nginxBlocks) word() string {
+	var word string
+	end := strings.IndexAny(s.rest, " \t;{}")
+	quoted := s.rest[0] == '"' || s.rest[0] == '\''
+	if end > 0 && !quoted && s.rest[0] != '$' && !strings.HasPrefix(s.rest[end-1:], "${") { // as in location /a{
+		word, s.rest = s.rest[:end], s.rest[end:]
+	} else {
+		word, s.rest = nginxWord(s.rest)
+	}
+	return strings.Clone(strings.ReplaceAll(word, "\n", " "))
 }
 
 // record returns a directive's record; ok is false if it has nothing to do with redirects.
@@ -88,13 +108,14 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 	if !inMap && words[0] != "return" && words[0] != "rewrite" {
 		return Record{}, false
 	}
-	text := strings.Join(append([]string{s.host}, s.others...), " ")
+	parts := []string{strings.Join(append([]string{s.host}, s.others...), " ")}
 	for _, block := range s.blocks {
 		if len(block) > 0 && !slices.Contains([]string{"http", "server"}, block[0]) {
-			text += "\n\n" + strings.Join(block, "\n")
+			parts = append(parts, strings.Join(block, "\n"))
 		}
 	}
-	return Record{Number: s.line, data: []byte(text + "\n\n" + strings.Join(words, "\n"))}, true
+	parts = append(parts, strings.Join(words, "\n"))
+	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n"))}, true
 }
 
 // parseNginxBlock parses a record of nginxBlocks.

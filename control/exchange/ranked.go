@@ -2,6 +2,7 @@ package exchange
 
 import (
 	"fmt"
+	"hash/maphash"
 	"strings"
 
 	"suodi/control/link"
@@ -12,8 +13,8 @@ import (
 type ranked struct {
 	source
 	reader *Reader
-	rows   map[place]uint64 // the first row for each place
-	ahead  []read           // of an .htaccess file, whose rewrites apply first, wherever they stand
+	rows   rowsByPlace // the first row for each place
+	ahead  []read      // of an .htaccess file, whose rewrites apply first, wherever they stand
 	looked bool
 }
 
@@ -29,6 +30,16 @@ type place struct {
 	domain link.Domain
 	slug   link.Slug
 }
+
+// rowsByPlace has numbers of rows by the hash of their place, whose texts would keep the whole rows
+// in memory.
+type rowsByPlace struct {
+	seed maphash.Seed
+	rows map[uint64]uint64
+}
+
+func (r rowsByPlace) get(at place) uint64      { return r.rows[maphash.Comparable(r.seed, at)] }
+func (r rowsByPlace) set(at place, row uint64) { r.rows[maphash.Comparable(r.seed, at)] = row }
 
 type ruleOrder int
 
@@ -49,6 +60,10 @@ const (
 
 // maxRanked is how many rules are remembered.
 const maxRanked = 1 << 20
+
+// maxRankedPath is the longest path that is compared with earlier ones, in bytes. Longer ones cannot
+// become slugs, however they are encoded.
+const maxRankedPath = 4 * link.MaxSlug
 
 // firstWins reports whether the first of several rules for a path applies, however many others fit.
 func (f Format) firstWins() bool {
@@ -87,7 +102,7 @@ func (r *ranked) next() (Record, error) {
 	if !below {
 		other += "/*"
 	}
-	record.slashed = r.rows[place{at.order, at.domain, link.Slug(other)}]
+	record.slashed = r.rows.get(place{at.order, at.domain, link.Slug(other)})
 	r.remember(at, &row)
 	return record, nil
 }
@@ -99,18 +114,18 @@ func (r *ranked) rule(record Record) (row Row, ok bool) {
 		return row, false
 	}
 	r.reader.place(&row.Link)
-	return row, true
+	return row, len(row.Link.Slug) <= maxRankedPath
 }
 
 // remember records that a row answers a place.
 func (r *ranked) remember(at place, row *Row) {
-	if len(r.rows) >= maxRanked {
+	if len(r.rows.rows) >= maxRanked {
 		return
 	}
-	r.rows[at] = row.Number
+	r.rows.set(at, row.Number)
 	if row.Link.Forward.Path {
 		at.slug += "/*"
-		r.rows[at] = row.Number
+		r.rows.set(at, row.Number)
 	}
 }
 
@@ -138,7 +153,7 @@ func (r *ranked) lookAhead() {
 // before returns the number of an earlier row that answers a place; 0: there is none.
 func (r *ranked) before(at place) uint64 {
 	path := strings.TrimSuffix(string(at.slug), "/*")
-	for row := r.rows[at]; ; row = r.rows[at] {
+	for row := r.rows.get(at); ; row = r.rows.get(at) {
 		if row != 0 || at.slug == "*" || r.reader.format == Caddyfile || at.order == byLocation { // which try longer paths first
 			return row
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"io"
 	"maps"
 	"net/url"
@@ -14,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"suodi/control/link"
+	"suodi/control/shape"
 )
 
 // Row is a parsed row of a file.
@@ -99,10 +101,11 @@ type Record struct {
 	slashed uint64 // the row for the same path with or without what is below it; 0: none
 	// columns override those of the reader, unless nil.
 	columns []column
+	header  int // bytes that its columns take, if it is the first record that has them
 }
 
-// Size returns the record's size in the file, in bytes.
-func (r Record) Size() int { return len(r.data) }
+// Size returns how much memory the record holds, in bytes: about its size in the file.
+func (r Record) Size() int { return len(r.data) + r.header }
 
 // source splits a file into records. It does not reuse their data.
 type source interface{ next() (Record, error) }
@@ -181,7 +184,7 @@ func (r *Reader) open(file *text) error {
 		r.source = &lines{framer: newFramer(file, 0)}
 	}
 	if r.format.firstWins() {
-		r.source = &ranked{source: r.source, reader: r, rows: map[place]uint64{}}
+		r.source = &ranked{source: r.source, reader: r, rows: rowsByPlace{seed: maphash.MakeSeed(), rows: map[uint64]uint64{}}}
 	}
 	return nil
 }
@@ -283,6 +286,11 @@ func (r *Reader) parse(row *Row, record Record) (ok bool, err error) {
 			ok, err = true, fmt.Errorf("cannot be read because of a bug in Suodi; please report it with this row (%v)", p)
 		}
 	}()
+	if r.format == NDJSON || r.format.isJSON() {
+		if err := shape.CheckJSON(record.data, shape.MaxValues); err != nil {
+			return true, err
+		}
+	}
 	switch {
 	case r.format == NDJSON:
 		return true, parseNative(row, record.data)

@@ -119,7 +119,7 @@ func (s *scanner) enter() (isRow bool, end error) {
 			return true, nil
 		}
 		if c == ',' || c == ':' {
-			s.buf = append(s.buf, c)
+			s.add(c)
 			continue
 		}
 		at := len(s.buf)
@@ -144,7 +144,7 @@ func (s *scanner) container() (inside bool, end error) {
 	if err != nil {
 		return false, cutOff(err)
 	}
-	s.buf = append(s.buf, colon)
+	s.add(colon)
 	if colon != ':' {
 		return false, nil // it was a value, not a name
 	}

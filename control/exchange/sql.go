@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unsafe"
 )
 
 // tuples is a source of the rows of INSERT statements for a table of links, as
@@ -22,6 +23,7 @@ type tuples struct {
 	count   uint64
 	columns []column // of the statement
 	table   []string // names of the table's columns, as CREATE TABLE has them; nil: those of YOURLS
+	header  int      // Record.header of the next record
 	inside  bool     // within the values of a statement
 }
 
@@ -52,7 +54,8 @@ func (t *tuples) next() (Record, error) {
 			if err != nil {
 				return Record{}, err
 			}
-			r := Record{Number: t.count, data: data, columns: t.columns}
+			r := Record{Number: t.count, data: data, columns: t.columns, header: t.header}
+			t.header = 0
 			if tooLong {
 				r.data, r.err = nil, errTooLong
 			} else if bytes.IndexByte(data, 0) >= 0 {
@@ -141,7 +144,7 @@ func (t *tuples) begins(head []byte) bool {
 		field, _, _ := t.reader.fieldOf(name)
 		t.columns = append(t.columns, column{name: name, field: field})
 	}
-	t.inside = true
+	t.inside, t.header = true, len(names)*int(unsafe.Sizeof(column{}))
 	return true
 }
 
@@ -231,7 +234,9 @@ func (t *tuples) tuple() (row []byte, tooLong bool, err error) {
 			if c == ')' {
 				return row, len(row) > MaxRecord, nil
 			}
-			row = append(row, tupleComma)
+			if len(row) <= MaxRecord {
+				row = append(row, tupleComma)
+			}
 			continue
 		case '(', ';':
 			return nil, false, fmt.Errorf("%w: row %d", errTuple, t.count)

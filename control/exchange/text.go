@@ -183,13 +183,16 @@ func (d *decoder) detect(line []byte) []byte {
 
 // Text converts a text file to UTF-8.
 func Text(from io.Reader) (io.Reader, error) {
-	file, err := openText(from, "", 0)
+	buffered, head, err := begin(from)
 	if err != nil {
 		return nil, err
 	}
-	if file.sheet != nil {
-		_ = file.sheet.Close() // it was only read
+	if is, _ := workbook.Check(head); is { // openText reports other binary files
 		return nil, errors.New("the file is a workbook; save it as text in UTF-8")
+	}
+	file, err := openText(buffered, "", 0)
+	if err != nil {
+		return nil, err
 	}
 	return file, nil
 }

@@ -294,8 +294,14 @@ func setClicks(row *Row, name, value string) *link.FieldError {
 	return nil
 }
 
+// maxTagsText is the longest list that is split, in bytes: far more than the tags of a link can take.
+const maxTagsText = 64 << 10
+
 // splitTags splits a list at the format's separators.
 func (r *Reader) splitTags(name, value string) (tags []string) {
+	if len(value) > maxTagsText {
+		return []string{value} // which is refused as too long
+	}
 	if r.format == CSV && strings.HasPrefix(value, "[") && json.Unmarshal([]byte(value), &tags) == nil {
 		return tags // as joinTags writes tags that contain a bar
 	}

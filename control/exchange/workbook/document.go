@@ -35,10 +35,13 @@ func openDocument(archive *zip.Reader) (*Sheet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("is an OpenDocument file that cannot be read: %w", err)
 	}
-	s := &documentSheet{content: content, from: xml.NewDecoder(io.LimitReader(content, maxUnpacked))}
+	s := &documentSheet{content: content, from: xml.NewDecoder(&markup{from: io.LimitReader(content, maxUnpacked)})}
 	var zero time.Time
 	for {
 		token, err := s.from.Token()
+		if errors.Is(err, errComplex) {
+			return nil, err
+		}
 		if err != nil {
 			return nil, errors.New("is an OpenDocument file without a sheet; save it as CSV in UTF-8")
 		}
@@ -77,6 +80,8 @@ func (s *documentSheet) next() ([]string, error) {
 	for s.again == 0 {
 		n, err := s.read()
 		switch {
+		case errors.Is(err, errComplex):
+			return nil, fmt.Errorf("the file %w", err)
 		case err != nil:
 			return nil, err
 		case len(s.row) == 0:

@@ -1,7 +1,8 @@
 package workbook
 
 import (
-	"bytes"
+	"archive/zip"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -17,19 +18,35 @@ type excelSheet struct {
 	rows *excelize.Rows
 }
 
-func openExcel(data []byte) (sheet *Sheet, err error) {
+// openExcel opens an archive of a size in bytes.
+func openExcel(archive *zip.Reader, size int) (sheet *Sheet, err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // as in fill
 			err = fmt.Errorf("is an Excel workbook that is damaged: %v", cause)
 		}
 	}()
-	file, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: 16 << 20})
+	parts, err := measureParts(archive, size)
+	if err != nil {
+		return nil, err
+	}
+	inMemory, err := parts.largestInMemory()
+	if err != nil {
+		return nil, err
+	}
+	needed, err := parts.pack()
+	if err != nil {
+		return nil, fmt.Errorf("is an Excel workbook that cannot be read: %w", err)
+	}
+	file, err := excelize.OpenReader(needed, excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: inMemory})
 	if err != nil {
 		return nil, fmt.Errorf("is an Excel workbook that cannot be read: %w", err)
 	}
 	names := file.GetSheetList()
 	if len(names) == 0 {
 		return nil, fmt.Errorf("is an Excel workbook without sheets")
+	}
+	if len(names) > maxSheets {
+		return nil, errors.Join(errComplex, file.Close())
 	}
 	name := names[0]
 	for _, other := range names {

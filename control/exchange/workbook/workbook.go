@@ -20,6 +20,10 @@ const MaxSize = 64 << 20
 // maxUnpacked is its greatest unpacked size, in bytes.
 const maxUnpacked = 1 << 30
 
+// maxRowText is the length at which a row is cut off, in bytes. No importer reads rows that long, and
+// a workbook can repeat a text in every cell for a few bytes.
+const maxRowText = 2 << 20
+
 // Sheet is a sheet as CSV in UTF-8, with commas, quotes and \n, and a record for
 // each row, even empty ones.
 type Sheet struct {
@@ -84,12 +88,16 @@ func Open(from io.Reader, size uint64) (*Sheet, error) {
 	if size > MaxSize {
 		return nil, errTooLarge
 	}
-	data, err := io.ReadAll(io.LimitReader(from, MaxSize+1))
-	if err != nil {
+	file := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	if _, err := file.ReadFrom(io.LimitReader(from, MaxSize+1)); err != nil {
 		return nil, err
 	}
+	data := file.Bytes()
 	if len(data) > MaxSize {
 		return nil, errTooLarge
+	}
+	if bytes.Count(data, []byte(entryMark)) > maxEntries {
+		return nil, errComplex
 	}
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -100,7 +108,7 @@ func Open(from io.Reader, size uint64) (*Sheet, error) {
 	}
 	switch {
 	case has("xl/workbook.xml"):
-		return openExcel(data)
+		return openExcel(archive, len(data))
 	case has("content.xml") && has("mimetype"):
 		return openDocument(archive)
 	case has("xl/workbook.bin"):
@@ -138,6 +146,9 @@ func (s *Sheet) fill() (err error) {
 		return err
 	}
 	for i, cell := range cells {
+		if s.buf.Len() > maxRowText {
+			break
+		}
 		if i > 0 {
 			s.buf.WriteByte(',')
 		}
