@@ -120,8 +120,16 @@ func (k *Kit) Fill(answers map[string]string, at Place) (links, campaigns []map[
 		return nil, nil, link.Refuse("links", "", "cannot be read: "+err.Error(), "export the template again, or correct that line")
 	}
 	text = reference.ReplaceAllFunc(text, func(mark []byte) []byte {
-		return []byte(at.Base + "/" + link.Slug(named[string(reference.FindSubmatch(mark)[1])]).Escaped())
+		if err != nil {
+			return nil
+		}
+		address := at.Base + "/" + link.Slug(named[string(reference.FindSubmatch(mark)[1])]).Escaped()
+		err = f.grow("links", len(address)-len(at.Base)-len(mark))
+		return []byte(address)
 	})
+	if err != nil {
+		return nil, nil, err
+	}
 	clear(made)
 	err = json.Unmarshal(text, &made)
 	return made["links"], made["campaigns"], err

@@ -14,7 +14,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"sync"
 
@@ -67,15 +66,17 @@ type Choice struct {
 	Value int    `yaml:"value,omitempty" json:"value,omitempty"`
 }
 
-var unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
-
 // Read reads a file and checks that it can be filled in. The error names the field that is wrong.
 func Read(file []byte) (*Kit, error) {
 	if len(file) > MaxSize {
 		return nil, link.Refuse("file", "", fmt.Sprintf("has %d KB", len(file)>>10), fmt.Sprintf("use at most %d, for example with fewer pictures", MaxSize>>10))
 	}
+	root, err := parse(file)
+	if err != nil {
+		return nil, err
+	}
 	var head struct{ Template int }
-	if err := yaml.Unmarshal(file, &head); err == nil && head.Template > Format {
+	if err := root.Decode(&head); err == nil && head.Template > Format {
 		return nil, link.Refuse("template", fmt.Sprint(head.Template), "is a newer format than this version can read", "update Suodi, or ask the author for an older file")
 	} else if err == nil && head.Template < 1 {
 		return nil, link.Refuse("template", "", "is missing", `the first line of the file must be "template: 1"`)
@@ -84,8 +85,7 @@ func Read(file []byte) (*Kit, error) {
 	decoder := yaml.NewDecoder(bytes.NewReader(file))
 	decoder.KnownFields(true)
 	if err := decoder.Decode(k); err != nil {
-		why := unknownField.ReplaceAllString(strings.TrimPrefix(err.Error(), "yaml: "), "templates have no field $1")
-		return nil, link.Refuse("file", "", "cannot be read: "+strings.Join(strings.Fields(why), " "), "export the template again, or correct that line")
+		return nil, unreadable(err)
 	}
 	for field, text := range map[string]string{"name": k.Name, "title": k.Title, "about": k.About, "author": k.Author, "then": k.Then} {
 		if (field == "name" || field == "title") && strings.TrimSpace(text) == "" {
@@ -95,7 +95,7 @@ func Read(file []byte) (*Kit, error) {
 			return nil, err
 		}
 	}
-	_, _, err := k.Fill(nil, Place{Sample: true, Free: func(_, name string) (string, error) { return name, nil }})
+	_, _, err = k.Fill(nil, Place{Sample: true, Free: func(_, name string) (string, error) { return name, nil }})
 	return k, err
 }
 
