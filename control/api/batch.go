@@ -17,12 +17,16 @@ import (
 	"suodi/control/catalog"
 	"suodi/control/feed"
 	"suodi/control/link"
+	"suodi/control/shape"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )
 
 const (
 	maxBatchBody = 8 << 20 // bytes
+	maxBatchRows = 10_000  // as in the schema of batchInput
+	// maxDetailedRows is how many failed rows list all their problems; later ones list the first.
+	maxDetailedRows = 100
 	// A batch is split into Raft entries by the size of its rows as sent, so that a retry is
 	// split in the same places. Rows may triple in size when they are normalized and still fit
 	// into an entry.
@@ -40,9 +44,13 @@ type batchRow struct {
 
 // UnmarshalJSON decodes a row and stores the error in it.
 func (r *batchRow) UnmarshalJSON(data []byte) error {
+	r.size = len(data)
+	r.err = shape.CheckJSON(data, shape.MaxValues)
+	if r.err != nil {
+		return nil
+	}
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	r.size = len(data)
 	if r.err = decoder.Decode(&r.NewLink); r.err == nil {
 		r.err = exactFields(data)
 	}
@@ -93,7 +101,6 @@ type batchInput struct {
 	Body struct {
 		Links []batchRow `json:"links" minItems:"1" maxItems:"10000" doc:"Links to create."`
 	}
-	RawBody []byte
 }
 
 // batchResult is the result of one row.
@@ -115,6 +122,7 @@ func (s *service) batches(to *operations) {
 	create := operation("create-links", http.MethodPost, "/v1/links/batch", "Create up to 10,000 links; rows fail independently", "links")
 	create.MaxBodyBytes = maxBatchBody
 	create.BodyReadTimeout = time.Minute
+	create.Metadata = map[string]any{hasRows: true}
 	register(to, create, s.createLinks)
 }
 
@@ -123,9 +131,10 @@ func (s *service) createLinks(ctx context.Context, in *batchInput) (*output[batc
 	if err != nil {
 		return nil, err
 	}
+	sent := ctx.Value(sentBatchKey{}).(*sentBatch)
 	b := &batch{
-		service: s, catalog: d, rows: in.Body.Links, results: make([]batchResult, len(in.Body.Links)),
-		request: newRequest(in.WriteInput, http.StatusOK, "POST /v1/links/batch", string(in.RawBody)),
+		service: s, catalog: d, sent: sent.rows, rows: in.Body.Links, results: make([]batchResult, len(in.Body.Links)),
+		request: newRequest(in.WriteInput, http.StatusOK, "POST /v1/links/batch", string(sent.body)),
 	}
 	if err := b.run(ctx); err != nil {
 		return nil, err
@@ -150,24 +159,46 @@ type batch struct {
 	*service
 	catalog  *catalog.Checker
 	request  *request
-	rows     []batchRow
+	sent     []json.RawMessage // the rows as sent; nil: they are decoded already
+	rows     []batchRow        // only those of the current entry are decoded
+	failed   int               // rows so far
 	results  []batchResult
 	revision link.Revision // of the last change
 }
 
 func (b *batch) run(ctx context.Context) error {
 	for from, n := 0, 0; from < len(b.rows); n++ {
-		to, size := from, 0
-		for to < len(b.rows) && to-from < maxEntryRows && (to == from || size+b.rows[to].size <= maxEntryText) {
-			size += b.rows[to].size
-			to++
+		if err := ctx.Err(); err != nil {
+			return err
 		}
+		to := b.endOfEntry(from)
 		if err := b.send(ctx, n, from, to); err != nil {
 			return err
 		}
+		clear(b.rows[from:to])
 		from = to
 	}
 	return nil
+}
+
+// endOfEntry decodes the rows that share an entry with one, and returns the index after the last.
+func (b *batch) endOfEntry(from int) int {
+	size := 0
+	for to := from; to < len(b.rows); to++ {
+		if to-from == maxEntryRows {
+			return to
+		}
+		if b.sent != nil && b.sent[to] != nil {
+			b.rows[to] = batchRow{}
+			_ = b.rows[to].UnmarshalJSON(b.sent[to]) // keeps its error
+			b.sent[to] = nil
+		}
+		size += b.rows[to].size
+		if to > from && size > maxEntryText {
+			return to
+		}
+	}
+	return len(b.rows)
 }
 
 // rowProblem returns the problem for a row that could not be decoded.
@@ -177,7 +208,7 @@ func rowProblem(err error) *huma.ErrorModel {
 		return problem(http.StatusUnprocessableEntity, "the row must be an object; its type is "+wrong.Value)
 	}
 	if misspelled := unknownFieldError(""); errors.As(err, &misspelled) {
-		return fieldProblem(http.StatusUnprocessableEntity, string(misspelled), "", "is not a field of a link")
+		return fieldProblem(http.StatusUnprocessableEntity, shortened(string(misspelled)), "", "is not a field of a link")
 	}
 	if field := (*link.FieldError)(nil); errors.As(catalog.DecodeError(err), &field) {
 		return fromError(field)
@@ -209,7 +240,12 @@ func (b *batch) check(ctx context.Context, i int) (*link.Link, error) {
 }
 
 func (b *batch) fail(i int, err error) {
+	b.failed++
 	model := fromError(err)
+	var problems link.Problems
+	if b.failed > maxDetailedRows && errors.As(err, &problems) {
+		model = firstProblems(problems, 1)
+	}
 	b.results[i] = batchResult{Row: i, Status: model.Status, Problem: model}
 }
 

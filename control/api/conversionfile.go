@@ -6,14 +6,17 @@ import (
 	"context"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
 	"time"
 
+	"github.com/danielgtaylor/huma/v2"
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/catalog"
+	"suodi/control/exchange"
 	"suodi/control/feed/feedpb"
 	"suodi/control/link"
 	"suodi/control/sales"
@@ -22,6 +25,8 @@ import (
 const (
 	// maxSalesAtOnce is how many bytes of a file's sales share an entry, and maxSaleFile the size of the file.
 	maxSalesAtOnce, maxSaleFile = 256 << 10, 32 << 20
+	// maxSaleRow is the length of a row, in bytes.
+	maxSaleRow = 256 << 10
 	// maxSaleProblems is how many wrong rows of a file are reported.
 	maxSaleProblems = 100
 )
@@ -63,13 +68,15 @@ func (s *service) importConversions(ctx context.Context, in *importConversionsIn
 	if err != nil {
 		return nil, err
 	}
-	_, head := openTable(file)
-	if head == nil {
-		return nil, problem(http.StatusUnprocessableEntity, "the first line must name the columns, such as order,value,currency,click")
+	amounts, err := noteAmounts(ctx, file)
+	if err != nil {
+		return nil, err
 	}
-	amounts := noteAmounts(file)
 	out.Body.Amounts = amounts.Example()
-	table, _ := openTable(file)
+	table, err := openSaleTable(file)
+	if err != nil {
+		return nil, err
+	}
 	var waiting []*feedpb.Sale
 	size := 0
 	send := func() error {
@@ -82,15 +89,18 @@ func (s *service) importConversions(ctx context.Context, in *importConversionsIn
 		return err
 	}
 	for {
-		row, err := table.Read()
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		row, err := table.read()
 		if errors.Is(err, io.EOF) {
 			return out, send()
 		}
 		line, _ := 0, 0
 		if err == nil {
-			line, _ = table.FieldPos(0)
+			line, _ = table.rows.FieldPos(0)
 			var sale *feedpb.Sale
-			if sale, err = s.readSale(ctx, view, key, amounts, head, row); err == nil {
+			if sale, err = s.readSale(ctx, view, key, amounts, table.head, row); err == nil {
 				waiting, size = append(waiting, sale), size+proto.Size(sale)
 			}
 		}
@@ -110,49 +120,101 @@ func (s *service) importConversions(ctx context.Context, in *importConversionsIn
 	}
 }
 
-// openTable returns a reader for the rows of a table, and the names of its columns; nil: it has none.
-func openTable(file []byte) (*csv.Reader, []string) {
-	table := csv.NewReader(bytes.NewReader(file))
-	table.FieldsPerRecord, table.TrimLeadingSpace = -1, true
+// saleTable reads the rows of a file of orders.
+type saleTable struct {
+	head []string // names of the columns
+	file []byte
+	rows *csv.Reader
+	// window is the part of the file that rows may read next. It ends shortly after the longest
+	// possible row, because package csv has no limits of its own.
+	window *io.LimitedReader
+	unread *bytes.Reader
+}
+
+// openSaleTable reads the first line of a file.
+func openSaleTable(file []byte) (*saleTable, error) {
+	t := &saleTable{file: file, unread: bytes.NewReader(file)}
+	t.window = &io.LimitedReader{R: t.unread}
+	t.rows = csv.NewReader(t.window)
+	t.rows.FieldsPerRecord, t.rows.TrimLeadingSpace, t.rows.ReuseRecord = -1, true, true
 	first, _, _ := bytes.Cut(file, []byte{'\n'})
 	for _, mark := range ";\t" {
 		if bytes.Count(first, []byte{byte(mark)}) > bytes.Count(first, []byte{','}) {
-			table.Comma = mark
+			t.rows.Comma = mark
 		}
 	}
-	head, err := table.Read()
+	head, err := t.read()
+	if isRefusal(err) {
+		return nil, err
+	}
 	if err != nil {
-		return table, nil
+		return nil, problem(http.StatusUnprocessableEntity, "the first line must name the columns, such as order,value,currency,click")
 	}
-	for i, name := range head {
-		head[i] = strings.ToLower(strings.TrimSpace(name))
+	for _, name := range head {
+		t.head = append(t.head, strings.ToLower(strings.TrimSpace(name)))
 	}
-	return table, head
+	return t, nil
 }
 
-// noteAmounts looks at all amounts of a table.
-func noteAmounts(file []byte) *sales.Amounts {
-	table, head := openTable(file)
-	amounts := &sales.Amounts{Comma: table.Comma == ';'} // spreadsheets use it where the comma separates decimals
-	for {
-		row, err := table.Read()
+// read returns the next row, which is valid until the next call. See isRefusal for its errors.
+func (t *saleTable) read() ([]string, error) {
+	start := t.rows.InputOffset()
+	rest := t.file[start:]
+	start += int64(len(rest) - len(bytes.TrimLeft(rest, "\r\n"))) // empty lines are skipped
+	buffered := int64(len(t.file) - t.unread.Len())
+	t.window.N = start + maxSaleRow + 1 - buffered
+	row, err := t.rows.Read()
+	if t.rows.InputOffset()-start > maxSaleRow {
+		return nil, problem(http.StatusUnprocessableEntity, fmt.Sprintf(
+			"line %d is longer than %d KiB; shorten it, or close its quotes", t.lineAt(start), maxSaleRow>>10))
+	}
+	if len(row) > exchange.MaxCells {
+		return nil, problem(http.StatusUnprocessableEntity, fmt.Sprintf(
+			"line %d has more than %d columns; write each order on a line of its own", t.lineAt(start), exchange.MaxCells))
+	}
+	return row, err
+}
+
+// lineAt returns the number of the line at an offset, from 1.
+func (t *saleTable) lineAt(offset int64) int { return 1 + bytes.Count(t.file[:offset], []byte{'\n'}) }
+
+// isRefusal reports whether an error of saleTable.read concerns the whole file, not only a row.
+func isRefusal(err error) bool {
+	var model *huma.ErrorModel
+	return errors.As(err, &model)
+}
+
+// noteAmounts looks at all amounts of a file. It refuses a file that exceeds a limit, before any of
+// its orders is stored.
+func noteAmounts(ctx context.Context, file []byte) (*sales.Amounts, error) {
+	table, err := openSaleTable(file)
+	if err != nil {
+		return nil, err
+	}
+	amounts := &sales.Amounts{Comma: table.rows.Comma == ';'} // spreadsheets use it where the comma separates decimals
+	for ctx.Err() == nil {
+		row, err := table.read()
 		if errors.Is(err, io.EOF) {
-			return amounts
+			return amounts, nil
 		}
-		for i, text := range row {
-			if i < len(head) && (head[i] == "value" || head[i] == "refunded") {
+		if isRefusal(err) {
+			return nil, err
+		}
+		for i, text := range row[:min(len(row), len(table.head))] {
+			if table.head[i] == "value" || table.head[i] == "refunded" {
 				amounts.Note(text)
 			}
 		}
 	}
+	return nil, ctx.Err()
 }
 
 // readSale reads a row of a table. Times may be dates.
 func (s *service) readSale(ctx context.Context, view *catalog.View, key []byte, amounts *sales.Amounts, head, row []string) (*feedpb.Sale, error) {
 	var r sales.Report
 	texts := map[string]*string{"click": &r.Click, "customer": &r.Customer, "name": &r.Name, "currency": &r.Currency, "order": &r.Order, "domain": &r.Domain}
-	for i, column := range head {
-		if i >= len(row) || row[i] == "" {
+	for i, column := range head[:min(len(head), len(row))] {
+		if row[i] == "" {
 			continue
 		}
 		var err error

@@ -40,7 +40,8 @@ func BenchmarkImport(b *testing.B) {
 	n := open(b)
 	b.ReportAllocs()
 	before := cpuTime(b)
-	peak := watchHeap(b)
+	runtime.GC()
+	peak := watchHeap()
 	b.ResetTimer()
 	n.send(http.MethodPost, "/v1/imports", generated(b.N), "Content-Type", "application/x-ndjson").want(200).is(b.N, "created")
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "rows/s")
@@ -50,19 +51,17 @@ func BenchmarkImport(b *testing.B) {
 
 // watchHeap samples the size of the heap until peak is called, which returns its peak growth in
 // bytes.
-func watchHeap(b *testing.B) (peak func() uint64) {
-	b.Helper()
+func watchHeap() (peak func() uint64) {
 	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
 	read := func() uint64 {
 		metrics.Read(sample)
 		return sample[0].Value.Uint64()
 	}
-	runtime.GC()
 	first, most := read(), uint64(0)
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)
-		ticks := time.NewTicker(20 * time.Millisecond)
+		ticks := time.NewTicker(2 * time.Millisecond)
 		defer ticks.Stop()
 		for {
 			select {

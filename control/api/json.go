@@ -14,11 +14,13 @@ var errNotUnicode = errors.New("the body is not valid UTF-8, or contains half a 
 
 // readJSON is json.Unmarshal, but refuses texts that it would change: it replaces what is not Unicode.
 func readJSON(data []byte, to any) error {
-	if !utf8.Valid(data) || hasHalfPair(data) {
+	if !isUnicode(data) {
 		return errNotUnicode
 	}
 	return json.Unmarshal(data, to)
 }
+
+func isUnicode(data []byte) bool { return utf8.Valid(data) && !hasHalfPair(data) }
 
 // hasHalfPair reports whether JSON has an escape such as \ud800 that is half of a character.
 func hasHalfPair(data []byte) bool {

@@ -115,20 +115,28 @@ func (s *service) putList(ctx context.Context, in *putListInput) (*output[savedL
 	return s.listSaved(ctx, r, &in.NamePath, feed.FromRevision(revision), wrong, more)
 }
 
+// maxDecoded bounds an uploaded text in UTF-8, in bytes. Chinese takes half as much again there as in
+// GB18030.
+const maxDecoded = 48 << 20
+
 // decoded returns an uploaded text in UTF-8.
 func decoded(body []byte) ([]byte, error) {
 	if charset.IsASCII(body) && !bytes.Contains(body, []byte{0}) {
 		return body, nil
 	}
 	from, err := exchange.Text(bytes.NewReader(body))
-	var text []byte
-	if err == nil {
-		text, err = io.ReadAll(from)
-	}
 	if err != nil {
 		return nil, problem(http.StatusUnprocessableEntity, err.Error())
 	}
-	return text, nil
+	text := bytes.NewBuffer(make([]byte, 0, min(3*len(body), maxDecoded)+2*bytes.MinRead))
+	if _, err := text.ReadFrom(io.LimitReader(from, maxDecoded+1)); err != nil {
+		return nil, problem(http.StatusUnprocessableEntity, err.Error())
+	}
+	if text.Len() > maxDecoded {
+		return nil, problem(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("in UTF-8 the file has more than %d MiB; send it in parts", maxDecoded>>20))
+	}
+	return text.Bytes(), nil
 }
 
 // listSaved answers with a list after a change.

@@ -97,7 +97,7 @@ func (s *service) liveSlots(to *operations) {
 	read := operation("read-live-slot-code", http.MethodPost, path+"/read", "Read a group's QR code from a picture", "live codes")
 	read.Description = "Changes nothing. Rejects pictures without a code or with several codes, and codes that point to this service, belong to another group or have expired."
 	read.RequestBody = pictureBody("A PNG, JPEG, GIF or WebP picture of at most 5 MiB.")
-	read.MaxBodyBytes = maxPicture // between maxSlotPicture and this, the handler refuses it with a clear message
+	limitPicture(&read)
 	register(to, read, s.readSlotCode)
 	register(to, operation("put-live-slot-code", http.MethodPut, path+"/code", "Replace a group's code", "live codes"), s.putSlotCode)
 	register(to, operation("update-live-slot", http.MethodPatch, path, "Change the settings of a group", "live codes"), s.updateSlot)

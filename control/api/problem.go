@@ -83,8 +83,32 @@ func wayOut(ctx huma.Context) string {
 	return "before trying again, check whether the change was made"
 }
 
-// nameFields repeats the errors of a failed validation in the problem's detail, because many
-// clients show only that.
+const (
+	// maxProblems is how many problems an error lists.
+	maxProblems = 20
+	// maxLocation is how much of a field's name an error repeats, in bytes: the name of an unknown
+	// field is the client's own text.
+	maxLocation = 200
+)
+
+// moreProblems returns the end of a detail that leaves a number of problems out.
+func moreProblems(omitted int) string {
+	if omitted == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; further problems: %d", omitted)
+}
+
+// shortened returns as much of a field's name as an error repeats.
+func shortened(location string) string {
+	if len(location) <= maxLocation {
+		return location
+	}
+	return strings.ToValidUTF8(location[:maxLocation], "") + "…"
+}
+
+// nameFields limits the errors of a problem to maxProblems. It repeats those of a failed validation in
+// the problem's detail, because many clients show only that.
 func nameFields(ctx huma.Context, _ string, v any) (any, error) {
 	model, ok := v.(*huma.ErrorModel)
 	if ok && model.Status == http.StatusServiceUnavailable {
@@ -93,21 +117,27 @@ func nameFields(ctx huma.Context, _ string, v any) (any, error) {
 	if !ok {
 		return v, nil
 	}
-	for _, e := range model.Errors {
+	omitted := max(0, len(model.Errors)-maxProblems)
+	named := *model
+	named.Errors = model.Errors[:len(model.Errors)-omitted]
+	for _, e := range named.Errors {
+		if len(e.Location) > maxLocation {
+			e.Location, e.Value = shortened(e.Location), nil
+		}
 		e.Value = shownValue(ctx.Operation(), e.Location, e.Value)
 	}
 	if model.Detail != "validation failed" || len(model.Errors) == 0 {
-		return v, nil
+		named.Detail += moreProblems(omitted)
+		return &named, nil
 	}
-	messages := make([]string, len(model.Errors))
-	for i, e := range model.Errors {
+	messages := make([]string, len(named.Errors))
+	for i, e := range named.Errors {
 		messages[i] = e.Message
 		if e.Location != "" {
 			messages[i] = e.Location + ": " + e.Message
 		}
 	}
-	named := *model
-	named.Detail = strings.Join(messages, "; ")
+	named.Detail = strings.Join(messages, "; ") + moreProblems(omitted)
 	if model.Status == http.StatusUnsupportedMediaType {
 		named.Detail += "; send JSON with Content-Type: application/json"
 	}
@@ -145,9 +175,15 @@ func fieldProblem(status int, field, value, message string) *huma.ErrorModel {
 
 // fromProblems combines the problems of a link's fields into one.
 func fromProblems(problems link.Problems) *huma.ErrorModel {
+	return firstProblems(problems, maxProblems)
+}
+
+// firstProblems is fromProblems that lists at most a number of them.
+func firstProblems(problems link.Problems, most int) *huma.ErrorModel {
 	model := problem(http.StatusUnprocessableEntity, "")
-	for _, p := range problems {
-		p = link.Refuse(p.Field, p.Value, p.Reason, p.Hint)
+	listed := problems[:min(len(problems), most)]
+	for _, p := range listed {
+		p = link.Refuse(shortened(p.Field), p.Value, p.Reason, p.Hint)
 		message := p.Reason
 		if p.Hint != "" {
 			message += "; " + p.Hint
@@ -158,6 +194,7 @@ func fromProblems(problems link.Problems) *huma.ErrorModel {
 		}
 		model.Detail += p.Error()
 	}
+	model.Detail += moreProblems(len(problems) - len(listed))
 	return model
 }
 

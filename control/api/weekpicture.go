@@ -59,7 +59,7 @@ func (s *service) weekPictures(to *operations) {
 	put := operation("put-week-picture", http.MethodPut, path, "Set a week entry's picture", "weeks")
 	put.Description = "The picture is scaled down to a width of 1,080 pixels and stored as JPEG without metadata, such as where it was taken. The entry's picture field contains its name."
 	put.RequestBody = pictureBody("A PNG, JPEG, GIF or WebP picture of at most 5 MiB.")
-	put.MaxBodyBytes = maxPicture // between maxSlotPicture and this, the handler refuses it with a clear message
+	limitPicture(&put)
 	register(to, put, s.putWeekPicture)
 	register(to, operation("delete-week-picture", http.MethodDelete, path, "Remove a week entry's picture", "weeks"), s.deleteWeekPicture)
 }

@@ -16,6 +16,7 @@ import (
 	"suodi/control/feed/feedpb"
 	"suodi/control/link"
 	"suodi/control/peer"
+	"suodi/control/shape"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -121,11 +122,17 @@ func digestOf(parts []string) (digest [sha256.Size]byte) {
 	return digest
 }
 
+// maxSortedValues is how many values sortedKeys decodes at once: more than any body but a batch may have.
+const maxSortedValues = 3 * shape.MaxValues
+
 // sortedKeys returns the JSON of an object with its keys in order and without spaces, and any other text as it
 // is: programs may write the same request in another order when they repeat it.
 func sortedKeys(text string) string {
-	if !strings.HasPrefix(text, "{") {
+	if !strings.HasPrefix(text, "{") || len(text) > maxBatchBody {
 		return text
+	}
+	if shape.CheckJSON(text, maxSortedValues) != nil { // a large batch, or a file that only looks like JSON
+		return sortedRows(text)
 	}
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber()

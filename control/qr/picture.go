@@ -80,6 +80,11 @@ func formats() []format {
 	}
 }
 
+// TooManyBytes returns the error for a file that is longer than a limit. It wraps ErrTooLarge.
+func TooManyBytes(limit int64) error {
+	return fmt.Errorf("%w: more than %d bytes; send a smaller one", ErrTooLarge, limit)
+}
+
 // ReadPicture reads a PNG, JPEG, GIF (its first frame) or WebP picture within
 // limits; one that is too large is refused by its header. Errors wrap
 // ErrNotPicture or ErrTooLarge, or are the reader's own.
@@ -90,7 +95,7 @@ func ReadPicture(r io.Reader, limits Limits) (image.Image, error) {
 		return nil, fmt.Errorf("read picture: %w", err)
 	}
 	if int64(len(data)) > limits.Bytes {
-		return nil, fmt.Errorf("%w: more than %d bytes; send a smaller one", ErrTooLarge, limits.Bytes)
+		return nil, TooManyBytes(limits.Bytes)
 	}
 	for _, f := range formats() {
 		if f.begins(data) {

@@ -61,10 +61,16 @@ var ErrTooMany = fmt.Errorf("more than %d entries", MaxEntries)
 // read.
 func ParseList(r io.Reader) (list *List, wrong []*LineError, more int, err error) {
 	text, err := io.ReadAll(io.LimitReader(r, MaxText+1))
-	if err == nil {
-		list = &List{}
-		wrong, more, err = list.Read(string(text), "#", list.add)
+	if err != nil {
+		return nil, nil, 0, err
 	}
+	return ParseText(string(text))
+}
+
+// ParseText is ParseList for a text that is in memory.
+func ParseText(text string) (list *List, wrong []*LineError, more int, err error) {
+	list = &List{}
+	wrong, more, err = list.Read(text, "#", list.add)
 	if err != nil {
 		return nil, nil, 0, err
 	}
@@ -95,7 +101,7 @@ func (l *List) Read(all, signs string, add func(text string) (reason string)) (w
 				more++
 			}
 		}
-		if len(l.Hosts)+len(l.URLs) > MaxEntries {
+		if len(l.Hosts)+len(l.URLs) > MaxEntries || more > MaxEntries {
 			return nil, 0, ErrTooMany
 		}
 	}
