@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -102,25 +103,33 @@ type Status struct {
 	Committed         uint64
 	FirstLog, LastLog uint64 // what the log holds
 	Members           []Member
-	// Err is why the store has stopped, or could not write the last entries or
-	// snapshot that it was sent, as on a full disk; nil when all is well.
+	// Err is why the store has stopped, that its disk hangs, or why it could not write the last
+	// entries or snapshot that it was sent, as on a full disk; nil when all is well.
 	Err error
 }
 
 // Status returns the node's status.
 func (s *Store) Status() Status {
-	id, addr, _ := s.Leader()
-	p := s.progress.load()
-	st := Status{
-		NodeID: s.config.NodeID, ClusterID: p.state.ClusterID, Epoch: p.state.Epoch,
-		State: s.raft.State().String(), Term: s.raft.CurrentTerm(), Leader: Peer{id, addr}, Contact: s.raft.LastContact(),
-		Applied: p.state.Index, Committed: s.raft.CommitIndex(), Members: s.Members(), Err: s.Err(),
-	}
-	if st.Err == nil {
-		st.Err = s.log.writeError.load()
-	}
+	st := s.StatusFromMemory()
 	// Bolt answers with an error after Close; the fields are 0 then.
 	st.FirstLog, _ = s.log.FirstIndex()
 	st.LastLog, _ = s.log.LastIndex()
 	return st
+}
+
+// StatusFromMemory is Status without reading the log, so that it also answers while the disk hangs. FirstLog
+// is 0, and LastLog is the newest entry that the log or a snapshot holds.
+func (s *Store) StatusFromMemory() Status {
+	id, addr, _ := s.Leader()
+	p := s.progress.load()
+	state := s.raft.State()
+	if state == raft.Leader && s.hasResigned() { // the library, which waits for the disk, does not know yet
+		state = raft.Follower
+	}
+	return Status{
+		NodeID: s.config.NodeID, ClusterID: p.state.ClusterID, Epoch: p.state.Epoch,
+		State: state.String(), Term: s.raft.CurrentTerm(), Leader: Peer{id, addr}, Contact: s.raft.LastContact(),
+		Applied: p.state.Index, Committed: s.raft.CommitIndex(), LastLog: s.raft.LastIndex(), Members: s.Members(),
+		Err: cmp.Or(s.Err(), s.Hung(), s.log.writeError.load()),
+	}
 }

@@ -89,6 +89,11 @@ type Config struct {
 	// CloseTimeout bounds how long Close waits for commands in flight.
 	// Default 5 s.
 	CloseTimeout time.Duration
+	// HangTimeout is how long one write to the disk may take. After that, and until the write ends, the
+	// store reports ErrHung and closes its connections, so that the other nodes elect a leader without
+	// it. A Transport stays connected. Default 7 s: far longer than a busy disk takes, and shorter than
+	// ApplyTimeout.
+	HangTimeout time.Duration
 
 	// TrailingLogs is the largest number of entries kept in the log after a
 	// snapshot, so that a follower can catch up without one. It should be more
@@ -126,6 +131,7 @@ func (c Config) withDefaults() Config {
 	orDuration(&c.LeaderLeaseTimeout, c.HeartbeatTimeout/2)
 	orDuration(&c.ApplyTimeout, 10*time.Second)
 	orDuration(&c.CloseTimeout, 5*time.Second)
+	orDuration(&c.HangTimeout, 7*time.Second)
 	orDuration(&c.SnapshotInterval, 30*time.Second)
 	if c.TrailingLogs == 0 {
 		c.TrailingLogs = 100_000
@@ -174,7 +180,7 @@ func (c Config) validate() error {
 	case c.LeaderLeaseTimeout > c.HeartbeatTimeout:
 		return errors.New("config: leader lease is longer than heartbeat timeout")
 	case c.TrailingBytes < 0, c.SnapshotBytes < 0, c.CacheSize < 0, c.LogCacheSize < 0,
-		c.ApplyTimeout < 0, c.CloseTimeout < 0:
+		c.ApplyTimeout < 0, c.CloseTimeout < 0, c.HangTimeout < 0:
 		return errors.New("config: negative size or time")
 	}
 	return validatePeers(c.Bootstrap, c.NodeID)

@@ -34,10 +34,9 @@ func isBroken(err error) bool {
 // diskInterval is how often the disk is checked, also while nothing is written.
 const diskInterval = 2 * time.Second
 
-// watchDisk halts the store when the directory has gone or cannot be written. It ends when the
-// store's context does.
+// watchDisk halts the store when the directory has gone or cannot be written. Its writes also show
+// a disk that hangs while nothing else is written. It ends when the store is closed.
 func (s *Store) watchDisk() {
-	defer s.owned.Done()
 	path := filepath.Join(s.config.Dir, "raft.db")
 	opened, err := os.Stat(path)
 	ticker := time.NewTicker(diskInterval)
@@ -45,12 +44,14 @@ func (s *Store) watchDisk() {
 	for err == nil || !isBroken(err) {
 		select {
 		case <-ticker.C:
-		case <-s.ctx.Done():
+		case <-s.closed:
 			return
 		}
-		err = checkFile(path, opened)
+		err = s.writes.do(func() error { return checkFile(path, opened) })
 	}
-	s.halt(fmt.Errorf("the disk has failed: %w", err))
+	if s.ctx.Err() == nil { // otherwise it has stopped already
+		s.halt(fmt.Errorf("the disk has failed: %w", err))
+	}
 }
 
 // checkFile writes a file's times, which needs neither space nor a file descriptor, and checks that it
@@ -131,10 +132,12 @@ type votes struct {
 // node then refuses entries, and has not voted in it.
 func (v votes) SetUint64(key []byte, value uint64) error {
 	for {
-		err := passStep(v.store.config.Step, "save term")
-		if err == nil {
-			err = v.BoltStore.SetUint64(key, value)
-		}
+		err := v.store.writes.do(func() error {
+			if err := passStep(v.store.config.Step, "save term"); err != nil {
+				return err
+			}
+			return v.BoltStore.SetUint64(key, value)
+		})
 		if err == nil || string(key) != string(keyTerm) {
 			return err
 		}
@@ -152,9 +155,9 @@ func (v votes) SetUint64(key []byte, value uint64) error {
 	}
 }
 
-// isFailing reports whether the disk does not work or is full at present.
+// isFailing reports whether the disk does not work, hangs or is full at present.
 func (s *Store) isFailing() bool {
-	if s.halted.load() != nil || s.log != nil && s.log.writeError.load() != nil {
+	if s.halted.load() != nil || s.Hung() != nil || s.log != nil && s.log.writeError.load() != nil {
 		return true
 	}
 	db := s.databases.acquire()

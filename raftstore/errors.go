@@ -22,6 +22,8 @@ var (
 	// ErrHalted says that this node could not apply an entry or install a snapshot and
 	// refuses everything. Err says why.
 	ErrHalted = errors.New("raftstore: halted")
+	// ErrHung says that this node's disk does not respond. The node recovers when it does.
+	ErrHung = errors.New("the disk hangs")
 	// ErrGap says that state and log of the directory do not fit together: entries
 	// would silently be missing.
 	ErrGap = errors.New("raftstore: gap between state and log")

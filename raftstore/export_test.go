@@ -3,6 +3,7 @@ package raftstore
 import (
 	"io"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
 
@@ -85,3 +86,13 @@ func NewBloom() *Bloom { return &Bloom{newBloom()} }
 
 func (f *Bloom) Add(hash uint64)       { f.add(hash) }
 func (f *Bloom) Have(hash uint64) bool { return f.mayContain(hash) }
+
+// PendingWrites times writes to the disk.
+type PendingWrites struct{ pendingWrites }
+
+func (p *PendingWrites) Begin() (tick int) { return p.begin() }
+func (p *PendingWrites) End(tick int)      { p.end(tick) }
+func (p *PendingWrites) Tick() (age int)   { return p.tick() }
+
+// Severity returns the level at which an error of the Raft library is logged.
+func Severity(msg string, args ...any) string { return severity(hclog.Error, msg, args).String() }

@@ -17,8 +17,11 @@ type leadership struct {
 }
 
 // Leader returns the node that leads as far as this node knows; id and addr are
-// empty when none is known. isSelf says that it is this node.
+// empty when none is known, as while this node's disk hangs. isSelf says that it is this node.
 func (s *Store) Leader() (id, addr string, isSelf bool) {
+	if s.hasResigned() {
+		return "", "", false
+	}
 	a, i := s.raft.LeaderWithID()
 	return string(i), string(a), string(i) == s.config.NodeID && s.leads()
 }
@@ -34,7 +37,7 @@ func (s *Store) LeaderChange() <-chan struct{} {
 func (s *Store) Contact() time.Time { return s.raft.LastContact() }
 
 func (s *Store) leads() bool {
-	return s.raft != nil && s.raft.State() == raft.Leader
+	return s.raft != nil && s.raft.State() == raft.Leader && !s.hasResigned()
 }
 
 // Ready waits until the cluster's identity is applied here and a leader is

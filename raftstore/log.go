@@ -77,6 +77,7 @@ const logCacheSlots = 4096
 type logStore struct {
 	bolt    *raftboltdb.BoltStore
 	budget  int64                   // bytes
+	writes  *pendingWrites          // the store's
 	step    func(name string) error // Config.Step
 	halt    func(error)             // stops the store for good
 	closing <-chan struct{}         // closed when the store stops
@@ -121,7 +122,7 @@ func (l *logStore) StoreLogs(entries []*raft.Log) error {
 	if (cut || l.unsaved.Load()) && l.stopped() {
 		return ErrClosed
 	}
-	if err := l.write(entries); err != nil {
+	if err := l.writes.do(func() error { return l.write(entries) }); err != nil {
 		if cut || isBroken(err) {
 			l.halt(err)
 		}

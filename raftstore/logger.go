@@ -6,10 +6,12 @@ import (
 	"io"
 	"log"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 // raftLogger forwards the Raft library's log messages to slog. The library is
@@ -38,8 +40,28 @@ func (l *raftLogger) level(level hclog.Level) slog.Level {
 	}
 }
 
+// peerFailures are the library's messages about a node that it cannot reach. It retries, and the cluster's
+// status names the node. The library offers nothing but the text to tell them by.
+var peerFailures = []string{
+	"failed to heartbeat to", "failed to appendEntries to", "failed to pipeline appendEntries",
+	"failed to start pipeline replication to", "failed to make requestVote RPC",
+	"failed to decode incoming command", "failed to flush response",
+}
+
+// severity returns the level that a message of the library deserves: errors are for this node's own failures.
+func severity(level hclog.Level, msg string, args []any) hclog.Level {
+	switch {
+	case msg == "failed to get log" && slices.Contains(args, any(raft.ErrLogNotFound)):
+		return hclog.Debug // a follower needs entries that were truncated, and gets a snapshot instead
+	case slices.Contains(peerFailures, msg):
+		return min(level, hclog.Warn)
+	default:
+		return level
+	}
+}
+
 func (l *raftLogger) Log(level hclog.Level, msg string, args ...any) {
-	ctx, to := context.Background(), l.level(level)
+	ctx, to := context.Background(), l.level(severity(level, msg, args))
 	if !l.to.Enabled(ctx, to) {
 		return
 	}

@@ -47,7 +47,10 @@ func newMetrics(s *Store) *metrics {
 	halted := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "suodi_raftstore_halted", Help: "1 when this node can no longer apply entries.",
 	}, func() float64 { return oneIf(s.halted.load() != nil) })
-	m.all = []prometheus.Collector{m.apply, m.commit, m.snapshots, m.installs, m.sent, applied, leader, halted}
+	hung := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "suodi_raftstore_disk_hung", Help: "1 while a write to this node's disk has been pending for several seconds.",
+	}, func() float64 { return oneIf(s.Hung() != nil) })
+	m.all = []prometheus.Collector{m.apply, m.commit, m.snapshots, m.installs, m.sent, applied, leader, halted, hung}
 	return m
 }
 

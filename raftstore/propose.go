@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,7 @@ import (
 // state machine's result and the entry's index. data is copied.
 //
 // Errors: ErrNotLeader, ErrTooLarge, ErrClosed and ErrHalted say that nothing
-// was proposed, as does a context error without ErrOutcomeUnknown. With
+// was proposed, as do ErrHung and a context error without ErrOutcomeUnknown. With
 // ErrOutcomeUnknown the command may be committed, now or later. Apply never
 // waits longer than Config.ApplyTimeout.
 func (s *Store) Apply(ctx context.Context, data []byte) (result any, index uint64, err error) {
@@ -78,13 +79,30 @@ func (s *Store) propose(ctx context.Context, entry []byte) (result any, index ui
 	}); err != nil {
 		return nil, 0, err
 	}
-	select {
-	case a := <-answered:
-		return a.result, a.index, a.err
-	case <-ctx.Done():
-		return nil, 0, fmt.Errorf("%w: %w", ErrOutcomeUnknown, ctx.Err())
-	case <-s.closing:
-		return nil, 0, fmt.Errorf("%w: %w", ErrOutcomeUnknown, ErrClosed)
+	a, err := receive(ctx, s, answered)
+	if err != nil {
+		return nil, 0, fmt.Errorf("%w: %w", ErrOutcomeUnknown, err)
+	}
+	return a.result, a.index, a.err
+}
+
+// receive waits for the answer of a call of the Raft library. It gives up when ctx is done, the store
+// closes or its disk hangs.
+func receive[T any](ctx context.Context, s *Store, answered <-chan T) (answer T, err error) {
+	for {
+		disk, changed := s.hang.wait()
+		if err := s.hangError(disk); err != nil {
+			return answer, err
+		}
+		select {
+		case answer = <-answered:
+			return answer, nil
+		case <-changed:
+		case <-ctx.Done():
+			return answer, ctx.Err()
+		case <-s.closing:
+			return answer, ErrClosed
+		}
 	}
 }
 
@@ -105,21 +123,14 @@ func (s *Store) background(call func()) error {
 	return nil
 }
 
-// await returns the call's error. It gives up when ctx is done or the store
-// closes.
+// await returns the call's error. It gives up as receive does.
 func (s *Store) await(ctx context.Context, call func() error) error {
 	answered := make(chan error, 1)
 	if err := s.background(func() { answered <- call() }); err != nil {
 		return err
 	}
-	select {
-	case err := <-answered:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-s.closing:
-		return ErrClosed
-	}
+	failure, err := receive(ctx, s, answered)
+	return cmp.Or(err, failure)
 }
 
 // serving waits until this leader is ready to serve and returns its term.
@@ -130,6 +141,9 @@ func (s *Store) serving(ctx context.Context) (term uint64, err error) {
 		}
 		if !s.leads() {
 			return 0, ErrNotLeader
+		}
+		if err := s.Hung(); err != nil { // the only voter
+			return 0, err
 		}
 		term := s.raft.CurrentTerm()
 		if s.leadership.load().ready == term {
@@ -162,7 +176,11 @@ func (s *Store) ReadIndex(ctx context.Context) error {
 		return err
 	}
 	index := s.raft.CommitIndex()
-	if err := s.await(ctx, func() error { return readFromRaft(s.raft.VerifyLeader().Error()) }); err != nil {
+	err = s.await(ctx, func() error { return readFromRaft(s.raft.VerifyLeader().Error()) })
+	if errors.Is(err, ErrHung) && !s.leads() { // the next leader can answer
+		return ErrNotLeader
+	}
+	if err != nil {
 		return err
 	}
 	if s.raft.CurrentTerm() != term {

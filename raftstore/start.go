@@ -33,11 +33,12 @@ func (s *Store) startRaft() (err error) {
 		_, ok := o.Data.(raft.LeaderObservation)
 		return ok
 	}))
-	s.owned.Add(4)
+	s.owned.Add(3)
 	go s.notifyFollowers()
 	go s.watchLeadership(changes)
 	go s.compact()
-	go s.watchDisk()
+	s.watchers.Go(s.watchDisk)
+	s.watchers.Go(s.watchWrites)
 	return nil
 }
 

@@ -42,6 +42,7 @@ type Store struct {
 	snapshots *snapshots
 	fsm       *fsm
 	transport raft.Transport
+	stream    *streamLayer // below transport; nil: Config.Transport is used
 	raft      *raft.Raft
 	raftLog   *raftLogger
 
@@ -49,10 +50,13 @@ type Store struct {
 	leadership watch[leadership]
 	halted     watch[error] // nil until halt
 	fatal      chan struct{}
+	writes     pendingWrites
+	hang       watch[hang]
 
 	started  chan struct{} // closed when raft is set; the library calls back before
 	inflight gate          // calls that wait on the Raft library
 	closing  chan struct{} // closed when stop begins
+	closed   chan struct{} // closed when Close has saved the state, or given up
 	snapshot chan struct{} // requests for snapshots that are due by size; buffers one
 	shorten  atomic.Bool   // the next truncation keeps as few entries as possible
 	notify   chan bool     // leadership changes, from the Raft library
@@ -60,6 +64,7 @@ type Store struct {
 	ctx       context.Context // ends when Raft has been stopped
 	cancel    context.CancelFunc
 	owned     sync.WaitGroup // goroutines of the store
+	watchers  sync.WaitGroup // those that watch the disk, also while the store closes
 	stopOnce  sync.Once
 	closeOnce sync.Once
 	closeErr  error
@@ -80,7 +85,7 @@ func Open(ctx context.Context, config Config) (*Store, error) {
 	s := &Store{
 		config: config, logger: config.Logger,
 		fatal: make(chan struct{}), started: make(chan struct{}), closing: make(chan struct{}),
-		snapshot: make(chan struct{}, 1), notify: make(chan bool, 1),
+		snapshot: make(chan struct{}, 1), notify: make(chan bool, 1), closed: make(chan struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.snapshots = &snapshots{store: s}
@@ -129,7 +134,10 @@ func (s *Store) openLog() (err error) {
 	if s.bolt, err = openBolt(path); err != nil {
 		return err
 	}
-	s.log = &logStore{bolt: s.bolt, budget: s.config.LogCacheSize, step: s.config.Step, halt: s.halt, closing: s.closing}
+	s.log = &logStore{
+		bolt: s.bolt, budget: s.config.LogCacheSize, writes: &s.writes,
+		step: s.config.Step, halt: s.halt, closing: s.closing,
+	}
 	node, m, err := readWatermark(s.bolt)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
@@ -329,6 +337,13 @@ func (s *Store) Close() error {
 			s.stuck = s.end(func() error {
 				s.owned.Wait()
 				return s.closeState()
+			})
+		}
+		close(s.closed)
+		if s.stuck == nil {
+			s.stuck = s.end(func() error {
+				s.watchers.Wait()
+				return nil
 			})
 		}
 		if s.bolt != nil && s.stuck == nil {

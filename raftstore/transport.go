@@ -3,7 +3,9 @@ package raftstore
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,9 +22,10 @@ const (
 )
 
 func (s *Store) newTransport(stream raft.StreamLayer) raft.Transport {
+	s.stream = &streamLayer{StreamLayer: stream, open: map[net.Conn]struct{}{}}
 	return newCommitNotifier(raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Logger:  s.raftLog,
-		Stream:  &streamLayer{StreamLayer: stream, open: map[net.Conn]struct{}{}},
+		Stream:  s.stream,
 		MaxPool: maxPool,
 		Timeout: rpcTimeout,
 	}))
@@ -62,16 +65,36 @@ func (t *tcpStream) Dial(address raft.ServerAddress, timeout time.Duration) (net
 type streamLayer struct {
 	raft.StreamLayer
 
-	mu   sync.Mutex
-	open map[net.Conn]struct{} // nil when closed
+	mu      sync.Mutex
+	open    map[net.Conn]struct{} // nil when closed
+	offline bool                  // no connections are made or accepted
 }
 
 func (l *streamLayer) Accept() (net.Conn, error) {
-	c, err := l.StreamLayer.Accept()
-	if err != nil {
-		return nil, err
+	for {
+		c, err := l.StreamLayer.Accept()
+		if err != nil {
+			return nil, err
+		}
+		c, err = l.track(c)
+		if !errors.Is(err, ErrHung) {
+			return c, err
+		}
 	}
-	return l.track(c)
+}
+
+// setOffline closes all connections and refuses new ones, or allows them again.
+func (l *streamLayer) setOffline(offline bool) {
+	l.mu.Lock()
+	l.offline = offline
+	open := slices.Collect(maps.Keys(l.open))
+	l.mu.Unlock()
+	if !offline {
+		return
+	}
+	for _, c := range open {
+		_ = c.Close() // the peer notices; the error has no use
+	}
 }
 
 func (l *streamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
@@ -87,6 +110,9 @@ func (l *streamLayer) track(c net.Conn) (net.Conn, error) {
 	defer l.mu.Unlock()
 	if l.open == nil {
 		return nil, errors.Join(net.ErrClosed, c.Close())
+	}
+	if l.offline {
+		return nil, errors.Join(ErrHung, c.Close())
 	}
 	t := &idleConn{Conn: c, layer: l}
 	l.open[t] = struct{}{}
