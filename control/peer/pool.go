@@ -25,6 +25,10 @@ import (
 // commands, or its results, which contain whole links.
 const maxMessage = 32 << 20
 
+// connectTimeout is how long a call waits for its connection. A firewall that drops packets would otherwise use
+// up all of the caller's time. Connecting goes on for later calls.
+const connectTimeout = 3 * time.Second
+
 // Pool holds a node's connections to the services of other nodes, one per
 // address, until Close.
 type Pool struct {
@@ -89,6 +93,8 @@ func (p *Pool) client(ctx context.Context, address string) (peerpb.PeerClient, e
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
 	c.Connect()
 	for {
 		switch state := c.GetState(); state {
