@@ -8,7 +8,6 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
-	"suodi/control/client"
 )
 
 // alert is one alerting rule.
@@ -18,25 +17,124 @@ type alert struct {
 	severity   string // page: somebody should act now; ticket: in the next days
 	summary    string
 	run        string // the command that shows more, or mends it
-	voters     bool   // only for clusters of several voters
 }
+
+// failedVisits matches the answers of an edge that have a 5xx status through its own fault.
+const failedVisits = "unusable_record|empty_edge|incomplete_table|busy|panic"
 
 // alerts are all rules. Each one's cause is produced by a test.
 var alerts = []alert{
-	{"SuodiNodeDown", `up{job="suodi"} == 0`, "2m", "page", "{{ $labels.instance }} is not responding", "suodi cluster status", false},
-	{"SuodiNoLeader", `max(suodi_raftstore_is_leader) == 0`, "1m", "page", "the control nodes have no leader: nothing can be changed, but links still work", "suodi cluster status", false},
-	{"SuodiVoterDown", `suodi_healthy_voters < suodi_voters`, "5m", "ticket", "only {{ $value }} voters are healthy; without a majority, nothing can be changed", "suodi cluster status", true},
-	{"SuodiDiskFull", `suodi_disk_free_bytes < 1e9`, "5m", "page", "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk space left", "df -h", false},
-	{"SuodiChangesFail", `sum(rate(suodi_api_requests_total{status=~"5.."}[5m])) > 0.02 * sum(rate(suodi_api_requests_total[5m]))`, "5m", "page", "{{ $value | humanize }} API requests per second are failing", "suodi cluster status", false},
-	{"SuodiEdgeLost", `suodi_lost_edges > 0`, "2m", "page", "{{ $value }} edges have gone offline unexpectedly", "suodi fleet", false},
-	{"SuodiEdgeStale", `suodi_edge_feed_stale == 1`, "1m", "page", "the links on {{ $labels.instance }} may be out of date", "suodi fleet", false},
-	{"SuodiVisitsSlow", `histogram_quantile(0.99, sum by (le) (rate(suodi_edge_visit_seconds_bucket{answer="redirected"}[5m]))) > 0.05`, "5m", "page", "one redirect in a hundred takes more than {{ $value | humanizeDuration }}", "suodi fleet", false},
-	{"SuodiClicksLost", `increase(suodi_edge_clicks_total{fate=~"dropped|lost"}[15m]) > 0`, "0s", "ticket", "{{ $labels.instance }} has lost clicks", "suodi fleet", false},
-	{"SuodiFilterTripped", `suodi_edge_filter_tripped == 1`, "1m", "page", "filter {{ $labels.filter }} has failed too often and is no longer called", "suodi filter status", false},
-	{"SuodiCertificateExpires", `suodi_edge_managed_certificate_expiry_seconds - time() < 7 * 86400`, "1h", "ticket", "the certificate for {{ $labels.name }} expires within a week and has not been renewed", "suodi certificate list", false},
-	{"SuodiEventsLost", `increase(suodi_webhook_lost_events_total[15m]) > 0`, "0s", "ticket", "webhook {{ $labels.webhook }} has lost events", "suodi webhook log {{ $labels.webhook }}", false},
-	{"SuodiBackupOld", `time() - max(suodi_backup_last_timestamp_seconds) > 2 * max(suodi_backup_every_seconds)`, "10m", "page", "no full backup has succeeded for {{ $value | humanizeDuration }}", "suodi backup list", false},
-	{"SuodiBackupChangesOld", `time() - max(suodi_backup_changes_timestamp_seconds) > 900`, "10m", "ticket", "changes have not been backed up for {{ $value | humanizeDuration }}", "suodi backup list", false},
+	{
+		name: "SuodiNodeDown", severity: "page", wait: "2m", run: "suodi cluster status",
+		when:    `up{job="suodi"} == 0`,
+		summary: "{{ $labels.instance }} is not responding",
+	},
+	{
+		name: "SuodiNodeNotReady", severity: "page", wait: "3m", run: "suodi cluster status",
+		when:    `suodi_node_ready == 0`,
+		summary: "{{ $labels.instance }} cannot accept changes, or does not have the newest ones",
+	},
+	{
+		name: "SuodiNoLeader", severity: "page", wait: "1m", run: "suodi cluster status",
+		when:    `max(suodi_raftstore_is_leader) == 0`,
+		summary: "the control nodes have no leader: nothing can be changed, but links still work",
+	},
+	{
+		name: "SuodiVoterDown", severity: "ticket", wait: "5m", run: "suodi cluster status",
+		when:    `suodi_healthy_voters < suodi_voters and suodi_voters > 1`,
+		summary: "only {{ $value }} voters are healthy; without a majority, nothing can be changed",
+	},
+	{
+		name: "SuodiDiskFull", severity: "page", wait: "5m", run: "df -h",
+		when:    `suodi_disk_free_bytes < 1e9`,
+		summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk space left",
+	},
+	{
+		name: "SuodiDiskHangs", severity: "page", wait: "30s", run: "suodi cluster status",
+		when:    `suodi_raftstore_disk_hung == 1`,
+		summary: "the disk of {{ $labels.instance }} is not responding",
+	},
+	{
+		name: "SuodiClockWrong", severity: "ticket", wait: "1m", run: "suodi cluster status",
+		when:    `suodi_clock_skew_seconds > 3`,
+		summary: "the clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off the cluster's time",
+	},
+	{
+		name: "SuodiClusterTimeWrong", severity: "page", wait: "2m", run: "suodi doctor",
+		when:    `abs(suodi_cluster_time_seconds - timestamp(suodi_cluster_time_seconds)) > 60`,
+		summary: "the cluster's time on {{ $labels.instance }} is {{ $value | humanizeDuration }} off Prometheus's: links may open and close at the wrong time",
+	},
+	{
+		name: "SuodiChangesFail", severity: "page", wait: "5m", run: "suodi cluster status",
+		when:    `sum(rate(suodi_api_requests_total{status=~"5.."}[5m])) > 0.02 * sum(rate(suodi_api_requests_total[5m]))`,
+		summary: "{{ $value | humanize }} API requests per second are failing",
+	},
+	{
+		name: "SuodiEdgeLost", severity: "page", wait: "2m", run: "suodi fleet",
+		when:    `suodi_lost_edges > 0`,
+		summary: "{{ $value }} edges have gone offline unexpectedly",
+	},
+	{
+		name: "SuodiEdgeStale", severity: "page", wait: "1m", run: "suodi fleet",
+		when:    `suodi_edge_feed_stale == 1`,
+		summary: "the links on {{ $labels.instance }} may be out of date",
+	},
+	{
+		name: "SuodiEdgeIncomplete", severity: "page", wait: "1m", run: "suodi fleet",
+		when:    `suodi_edge_table_whole == 0`,
+		summary: "{{ $labels.instance }} has lost some of its links, and answers 503 for them",
+	},
+	{
+		name: "SuodiEdgeUnsaved", severity: "ticket", wait: "5m", run: "suodi fleet",
+		when:    `suodi_edge_table_saved == 0`,
+		summary: "{{ $labels.instance }} cannot write its links to disk; after a restart, it would serve older ones",
+	},
+	{
+		name: "SuodiVisitsFail", severity: "page", wait: "1m", run: "suodi fleet",
+		when: `sum by (instance) (rate(suodi_edge_visits_total{answer=~"` + failedVisits + `"}[2m]))` +
+			` / sum by (instance) (rate(suodi_edge_visits_total[2m])) > 0.001`,
+		summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} of its visits with a server error",
+	},
+	{
+		name: "SuodiVisitsSlow", severity: "page", wait: "5m", run: "suodi fleet",
+		when:    `histogram_quantile(0.99, sum by (le) (rate(suodi_edge_visit_seconds_bucket{answer="redirected"}[5m]))) > 0.05`,
+		summary: "one redirect in a hundred takes more than {{ $value | humanizeDuration }}",
+	},
+	{
+		name: "SuodiClicksLost", severity: "ticket", wait: "0s", run: "suodi fleet",
+		when:    `increase(suodi_edge_clicks_total{fate=~"dropped|lost"}[15m]) > 0`,
+		summary: "{{ $labels.instance }} has lost clicks",
+	},
+	{
+		name: "SuodiFilterTripped", severity: "page", wait: "1m", run: "suodi filter status",
+		when:    `suodi_edge_filter_tripped == 1`,
+		summary: "filter {{ $labels.filter }} has failed too often and is no longer called",
+	},
+	{
+		name: "SuodiCertificateExpires", severity: "ticket", wait: "1h", run: "suodi certificate list",
+		when:    `suodi_edge_managed_certificate_expiry_seconds - time() < 7 * 86400`,
+		summary: "the certificate for {{ $labels.name }} expires within a week and has not been renewed",
+	},
+	{
+		name: "SuodiEventsLost", severity: "ticket", wait: "0s", run: "suodi webhook log {{ $labels.webhook }}",
+		when:    `increase(suodi_webhook_lost_events_total[15m]) > 0`,
+		summary: "webhook {{ $labels.webhook }} has lost events",
+	},
+	{
+		name: "SuodiBackupOld", severity: "page", wait: "10m", run: "suodi backup list",
+		when:    `time() - max(suodi_backup_last_timestamp_seconds) > 2 * max(suodi_backup_every_seconds)`,
+		summary: "no full backup has succeeded for {{ $value | humanizeDuration }}",
+	},
+	{
+		name: "SuodiBackupUnrestorable", severity: "page", wait: "15m", run: "suodi backup list",
+		when:    `suodi_backup_restorable == 0`,
+		summary: "the backup store has no full backup that can be restored, says {{ $labels.instance }}",
+	},
+	{
+		name: "SuodiBackupChangesOld", severity: "ticket", wait: "10m", run: "suodi backup list",
+		when:    `time() - max(suodi_backup_changes_timestamp_seconds) > 900`,
+		summary: "changes have not been backed up for {{ $value | humanizeDuration }}",
+	},
 }
 
 // Command returns the command ops.
@@ -56,15 +154,9 @@ func alertsCommand(c *command.Line) *cobra.Command {
 	return &cobra.Command{
 		Use: "alerts", Short: "Print alerting rules for Prometheus", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
 		Long: `Print alerting rules for Prometheus. Each alert says what has happened and which
-command shows more; OPERATIONS.md explains how to resolve it. A cluster with one voter
-gets no rules about other voters.`,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			is, _, err := command.Get(cmd.Context(), c, (*client.Client).GetCluster)
-			if err != nil {
-				return err
-			}
-			return writeRules(c, is.Voters > 1)
-		},
+command shows more; OPERATIONS.md explains how to resolve it. The rules are the same for
+every cluster, and none needs to be running.`,
+		RunE: func(*cobra.Command, []string) error { return writeRules(c) },
 	}
 }
 
@@ -77,12 +169,9 @@ type rule struct {
 	Annotations map[string]string `yaml:"annotations" json:"annotations"`
 }
 
-func writeRules(c *command.Line, several bool) error {
+func writeRules(c *command.Line) error {
 	var rules []rule
 	for _, a := range alerts {
-		if a.voters && !several {
-			continue
-		}
 		rules = append(rules, rule{a.name, a.when, a.wait, map[string]string{"severity": a.severity}, map[string]string{
 			"summary": a.summary, "description": fmt.Sprintf("Run `%s`. For how to resolve %s, see \"Alerts\" in OPERATIONS.md.", a.run, a.name),
 		}})

@@ -29,7 +29,9 @@ import (
 const (
 	// patience is how long all checks may take.
 	patience = 3 * time.Second
-	here     = "this machine"
+	// diskPatience is how long a disk may take for the writes that try it.
+	diskPatience = 10 * time.Second
+	here         = "this machine"
 	// maxSkew is how far this machine's clock may be from the control node's.
 	maxSkew = 3 * time.Second
 	// domainsAtOnce is how many domains are checked at a time.
@@ -42,9 +44,23 @@ type doctor struct {
 	found []machine.Finding
 }
 
-// skip notes what could not be checked, which may hide a problem.
-func (d *doctor) skip(where string, err error) {
-	d.find(where, "this was not checked: "+err.Error(), "run the command again as root, with an admin's token")
+// skip notes what could not be checked, which may hide a problem. explained is err as people read it.
+func (d *doctor) skip(where string, err, explained error) {
+	d.find(where, "this was not checked: "+explained.Error(), adviceFor(err))
+}
+
+// adviceFor returns what to do about an error that prevented a check.
+func adviceFor(err error) string {
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		return "run the command again as root"
+	case errors.Is(err, fs.ErrNotExist):
+		return "pass the node's data folder as --data"
+	case errors.Is(err, client.ErrUnauthorized), errors.Is(err, client.ErrForbidden):
+		return "run the command again with an admin's token, or as root on a control node's machine"
+	default:
+		return "run the command again once `suodi cluster status` shows no problems, or ask another node with --addr"
+	}
 }
 
 func (d *doctor) find(where, what, mend string) {
@@ -115,12 +131,24 @@ func (d *doctor) machine(data string) {
 	}
 	free, _, err := cluster.FreeSpace(data)
 	if err != nil {
-		d.skip(here, err)
+		d.skip(here, err, err)
 		return
 	}
-	for _, problem := range append(machine.Examine(data, free, 0), machine.TryDisk(data)...) {
+	for _, problem := range append(machine.Examine(data, free, 0), tryDisk(data)...) {
 		what, mend, _ := strings.Cut(problem, "; ")
 		d.find(here, what, mend)
+	}
+}
+
+// tryDisk is machine.TryDisk, but does not wait for a disk that hangs.
+func tryDisk(data string) (problems []string) {
+	tried := make(chan []string, 1)
+	go func() { tried <- machine.TryDisk(data) }() // ends at the latest with the program
+	select {
+	case problems = <-tried:
+		return problems
+	case <-time.After(diskPatience):
+		return []string{fmt.Sprintf("the disk holding %s has not completed a few small writes after %s; see \"A disk that hangs\" in OPERATIONS.md", data, diskPatience)}
 	}
 }
 
@@ -145,7 +173,7 @@ func (d *doctor) cluster(ctx context.Context, c *command.Line) (answered bool) {
 		d.find("cluster", hint, "see `suodi cluster status` for details")
 	}
 	if edges, _, err := s.ListFleet(ctx); err != nil {
-		d.skip("edges", s.Explain(err))
+		d.skip("edges", err, s.Explain(err))
 	} else {
 		for _, f := range fleet.Problems(edges) {
 			d.find(f.Where, f.What, f.Mend)
@@ -153,7 +181,7 @@ func (d *doctor) cluster(ctx context.Context, c *command.Line) (answered bool) {
 	}
 	domains, _, err := s.ListDomains(ctx)
 	if err != nil {
-		d.skip("domains", s.Explain(err))
+		d.skip("domains", err, s.Explain(err))
 		return true
 	}
 	var checks sync.WaitGroup

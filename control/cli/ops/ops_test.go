@@ -2,6 +2,7 @@ package ops
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -16,6 +17,7 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
+	"suodi/control/client"
 )
 
 const top = "../../.."
@@ -67,14 +69,26 @@ func TestClusterAlertsFire(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	var rules bytes.Buffer
-	c := &command.Line{Printer: output.Printer{Stdout: &rules}}
-	if err := writeRules(c, true); err != nil {
+	c := &command.Line{Printer: output.Printer{Stdout: &rules, Getenv: func(string) string { return "" }}}
+	ops := Command(c)
+	ops.SetArgs([]string{"alerts"}) // no cluster is running
+	if err := ops.ExecuteContext(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	// Values are those each minute: healthy, then with the causes of all alerts.
 	series := map[string][2]string{
 		`up{job="suodi",instance="n1"}`:                                  {"1x4500", "0x4500"},
 		`suodi_raftstore_is_leader`:                                      {"1x4500", "0x4500"},
+		`suodi_node_ready`:                                               {"1x4500", "0x4500"},
+		`suodi_raftstore_disk_hung`:                                      {"0x4500", "1x4500"},
+		`suodi_clock_skew_seconds`:                                       {"0.2x4500", "7200x4500"},
+		`suodi_cluster_time_seconds`:                                     {"1+60x4500", "7200+60x4500"},
+		`suodi_edge_table_whole`:                                         {"1x4500", "0x4500"},
+		`suodi_edge_table_saved`:                                         {"1x4500", "0x4500"},
+		`suodi_edge_visits_total{answer="redirected"}`:                   {"0+600x4500", "0+600x4500"},
+		`suodi_edge_visits_total{answer="not_found"}`:                    {"0+60x4500", "0x4500"},
+		`suodi_edge_visits_total{answer="incomplete_table"}`:             {"0x4500", "0+6x4500"},
+		`suodi_backup_restorable`:                                        {"1x4500", "0x4500"},
 		`suodi_voters`:                                                   {"3x4500", "3x4500"},
 		`suodi_healthy_voters`:                                           {"3x4500", "2x4500"},
 		`suodi_disk_free_bytes`:                                          {"5e9x4500", "5e8x4500"},
@@ -146,6 +160,22 @@ func TestClusterDoctorSkips(t *testing.T) {
 	for _, where := range []string{"this machine", "edges", "domain s.example.com"} {
 		if !strings.Contains(said.String(), where+": this was not checked: ") {
 			t.Errorf("that %s was not checked is missing in: %s", where, said)
+		}
+	}
+}
+
+// Only a lack of rights is answered with the advice to have more.
+func TestAdviceFitsTheError(t *testing.T) {
+	t.Parallel()
+	for err, wantsRoot := range map[error]bool{
+		context.DeadlineExceeded:                               false,
+		&client.Problem{Status: http.StatusServiceUnavailable}: false,
+		fs.ErrNotExist:   false,
+		fs.ErrPermission: true,
+		&client.Problem{Status: http.StatusForbidden}: true,
+	} {
+		if advice := adviceFor(err); strings.Contains(advice, "as root") != wantsRoot {
+			t.Errorf("%#v: %s", err, advice)
 		}
 	}
 }
