@@ -2,10 +2,12 @@ package control_test
 
 import (
 	"context"
+	"encoding/json"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -75,8 +77,8 @@ func followOnce(ctx context.Context, from feedpb.FeedClient, edge string, messag
 	}
 }
 
-// Every node sends the leader's time to edges instead of its own, and a new leader's after a
-// change.
+// While no two clocks agree, every node sends the leader's time to edges instead of its own, and a new
+// leader's after a change.
 func TestClusterTime(t *testing.T) {
 	c := &testCluster{t: t, dir: t.TempDir(), token: clusterToken}
 	c.ahead = []time.Duration{time.Hour, -time.Hour, 24 * time.Hour}
@@ -104,6 +106,79 @@ func TestClusterTime(t *testing.T) {
 	check("first")
 	c.stop(c.leader())
 	check("second")
+}
+
+// A leader whose clock alone is wrong hands over, is named, and cannot lead again. No edge ever gets its time, nor
+// does a change, also not when the node starts with that clock.
+func TestClusterLoneWrongClock(t *testing.T) {
+	var ahead atomic.Int64
+	c := newCluster(t, 3, false)
+	c.stop(0)
+	c.configs[0].Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	c.start(0)
+	c.complete(3)
+	c.ask(0, "POST", "/v1/cluster/leader", `{"node":"n1"}`, http.StatusOK)
+	var heartbeats [3]atomic.Int64
+	for i := range c.nodes {
+		c.checkHeartbeats(c.follow(i, "edge-of-"+c.configs[i].NodeID), &heartbeats[i])
+	}
+	awaitHeartbeats := func() {
+		for i := range heartbeats {
+			before := heartbeats[i].Load()
+			await.Until(t, "the node sends heartbeats", func() bool { return heartbeats[i].Load() > before })
+		}
+	}
+
+	ahead.Store(int64(2 * time.Hour))
+	var made struct {
+		CreatedAt time.Time `json:"created_at"`
+	}
+	answer := c.ask(0, "POST", "/v1/links", `{"url":"https://example.org/"}`, http.StatusCreated)
+	if err := json.Unmarshal([]byte(answer), &made); err != nil || time.Until(made.CreatedAt).Abs() > time.Hour {
+		t.Errorf("a change has the wrong clock's time: %s: %v", answer, err)
+	}
+	for i := range c.nodes {
+		await.Until(t, "another node leads, and only the wrong clock is named", func() bool {
+			_, text, _ := c.try(i, "GET", "/v1/cluster", "")
+			return (strings.Contains(text, `"leader":"n2"`) || strings.Contains(text, `"leader":"n3"`)) &&
+				strings.Contains(text, "the clock of node n1 is 2h0m0s ahead") &&
+				!strings.Contains(text, "clock of node n2") && !strings.Contains(text, "clock of node n3")
+		})
+	}
+	await.Until(t, "the node is refused as the leader", func() bool {
+		status, text, _ := c.try(1, "POST", "/v1/cluster/leader", `{"node":"n1"}`)
+		return status == http.StatusConflict && strings.Contains(text, "the clock of node n1")
+	})
+	awaitHeartbeats()
+
+	c.stop(0)
+	c.start(0)
+	c.complete(3)
+	awaitHeartbeats()
+}
+
+// checkHeartbeats counts the heartbeats among the messages for an edge, and checks their time, until the test ends.
+func (c *testCluster) checkHeartbeats(messages <-chan *feedpb.ControlMessage, count *atomic.Int64) {
+	ctx, done := c.t.Context(), make(chan struct{})
+	c.t.Cleanup(func() { <-done })
+	go func() {
+		defer close(done)
+		for {
+			select {
+			case m := <-messages:
+				beat := m.GetHeartbeat()
+				if beat == nil {
+					continue
+				}
+				count.Add(1)
+				if off := time.Until(time.Unix(0, beat.GetClusterTime())); off.Abs() > time.Hour {
+					c.t.Errorf("an edge is sent a time that is %s off", off)
+				}
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
 }
 
 // Every node lists the edges of all nodes, and sends an event when an edge connects to another

@@ -72,7 +72,8 @@ type Config struct {
 	JudgeEvery time.Duration
 	// NoteEvery is how often uses of tokens and refused requests are recorded; default 1 min.
 	NoteEvery time.Duration
-	// Now is the node's clock; default time.Now. The leader's clock is the cluster's time.
+	// Now is the node's clock; default time.Now. The leader's clock is the cluster's time while most voters
+	// agree with it.
 	Now func() time.Time
 	// Blocklists is a folder whose files NAME.txt are block lists; changed files are
 	// reloaded. Empty: none. One node with it is enough.

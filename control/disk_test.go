@@ -3,6 +3,7 @@ package control_test
 import (
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -77,4 +78,76 @@ func TestClusterFullDisks(t *testing.T) {
 		status, _, _ := c.try(2, "POST", "/v1/links", `{"url":"https://example.org/"}`)
 		return status == http.StatusCreated
 	})
+}
+
+// hangingDisk restarts a node with a disk whose log writes wait from hang until thaw.
+func (c *testCluster) hangingDisk(i int) (hang, thaw func()) {
+	var hangs atomic.Bool
+	thawed := make(chan struct{})
+	thaw = sync.OnceFunc(func() { close(thawed) })
+	c.t.Cleanup(thaw)
+	c.stop(i)
+	c.configs[i].Step = func(name string) error {
+		if hangs.Load() && (name == "append log" || name == "save term") {
+			<-thawed
+		}
+		return nil
+	}
+	c.start(i)
+	return func() { hangs.Store(true) }, thaw
+}
+
+// A leader whose disk hangs is replaced, every node names it and no other, and it recovers with its disk.
+func TestClusterHungDisk(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, false)
+	log := c.captureLog(0)
+	hang, thaw := c.hangingDisk(0)
+	c.complete(3)
+	c.ask(0, "POST", "/v1/cluster/leader", `{"node":"n1"}`, http.StatusOK)
+	c.create(0, "before")
+
+	hang()
+	c.create(0, "while-it-hangs")
+	log.await(t, "the disk hangs")
+	for _, path := range []string{"/healthz", "/readyz"} {
+		if status, text, _ := c.try(0, "GET", path, ""); status != http.StatusServiceUnavailable || !strings.Contains(text, c.configs[0].Dir) {
+			t.Errorf("%s of the node whose disk hangs: %d %s", path, status, text)
+		}
+		c.ask(1, "GET", path, "", http.StatusOK)
+	}
+	if metrics := c.ask(0, "GET", "/metrics", "", http.StatusOK); !strings.Contains(metrics, "\nsuodi_raftstore_disk_hung 1") ||
+		!strings.Contains(metrics, "\nsuodi_node_ready 0") {
+		t.Errorf("the metrics do not say that the disk hangs: %s", metrics)
+	}
+	for i := range c.nodes {
+		await.Until(t, "the status names the node, and calls the others healthy", func() bool {
+			_, text, _ := c.try(i, "GET", "/v1/cluster", "")
+			return strings.Contains(text, "node n1 reports an error: the disk hangs") && strings.Contains(text, "2 of 3 voters are healthy")
+		})
+	}
+
+	thaw()
+	c.complete(3)
+	c.ask(0, "GET", "/healthz", "", http.StatusOK)
+	c.ask(0, "GET", "/v1/links/go.example.com/while-it-hangs", "", http.StatusOK)
+}
+
+// The only voter has nobody to hand over to: it says what is wrong, and goes on when its disk does.
+func TestClusterHungDiskOfOnlyVoter(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, false)
+	hang, thaw := c.hangingDisk(0)
+	hang()
+	await.Until(t, "changes are refused because of the disk", func() bool {
+		status, text, _ := c.try(0, "POST", "/v1/links", `{"url":"https://example.org/"}`)
+		return status == http.StatusServiceUnavailable && strings.Contains(text, "the disk hangs")
+	})
+	c.ask(0, "GET", "/healthz", "", http.StatusServiceUnavailable)
+	c.ask(0, "GET", "/v1/links?stale=ok", "", http.StatusOK)
+	if text := c.ask(0, "GET", "/v1/cluster", "", http.StatusOK); !strings.Contains(text, "node n1 reports an error: the disk hangs") {
+		t.Errorf("the status does not name the disk: %s", text)
+	}
+	thaw()
+	c.create(0, "afterwards")
 }

@@ -200,6 +200,7 @@ func (s *Server) compose() {
 		Backend: s.node, Cluster: s.node, Now: s.node.Now, WaitingClicks: s.node.WaitingClicks, Node: s.node.ID(), Version: c.Version,
 		Runner: rollout.HostRunner{Go: c.GoFilters},
 		Logger: c.Logger.With("part", "api"), Gatherer: s.registry, Registerer: s.registry,
+		Alive: s.node.Alive,
 		Ready: s.node.ReadIndex, Debug: debugHandler(), NoteEvery: c.NoteEvery, Search: s.searchIndex(), Details: s.details,
 		WebhookAddresses: c.addresses(c.PrivateWebhooks), ServiceAddresses: c.addresses(c.PrivateServices), Proxies: c.Proxies, Country: s.country, Keys: s.node, ConsoleURL: strings.TrimRight(cmp.Or(c.ConsoleURL, s.APIURL()), "/"), Named: dial.ForUsers(c.PrivateDestinations).Transport(), Console: console.New(), Example: &s.examples,
 	})
@@ -303,6 +304,9 @@ func (s *Server) Reload() error {
 
 // Failed receives errors that keep the node from serving; the node should then be closed.
 func (s *Server) Failed() <-chan error { return s.failed }
+
+// Alive returns an error while the node's disk hangs. Close does not return meanwhile.
+func (s *Server) Alive() error { return s.node.Alive() }
 
 // FeedAddress returns the address that the feed listens on.
 func (s *Server) FeedAddress() string { return s.listen.feed.Addr().String() }

@@ -115,10 +115,8 @@ func TestClusterTrashWithWrongClock(t *testing.T) {
 	c.ask(0, "PUT", "/v1/trash/retention", `{"days":30}`, http.StatusOK)
 	c.ask(0, "POST", "/v1/cluster/leader", `{"node":"n1"}`, http.StatusOK)
 	ahead.Store(int64(400 * 24 * time.Hour))
-	await.Until(t, "the leader does not trust its clock", func() bool {
-		c.try(0, "POST", "/v1/cluster/leader", `{"node":"n1"}`) // the leader may have changed
-		return log.take("only 1 of 3 voters agree on the time")
-	})
+	log.await(t, "this node's clock differs from the cluster's time")
+	await.Until(t, "another node leads", func() bool { return c.leader() != 0 })
 	if !c.inTrash("kept") {
 		t.Error("links are purged because of one wrong clock")
 	}

@@ -76,6 +76,8 @@ type Config struct {
 	WaitingClicks func(ctx context.Context, subjects []clicks.Subject) []clicks.Waiting
 	// Ready returns why the node cannot serve, or nil; for /readyz. Required.
 	Ready func(ctx context.Context) error
+	// Alive returns why the node itself is broken, or nil; for /healthz. It must not wait. Nil: it never is.
+	Alive func() error
 	// Runner runs filters for forecasts; nil: on a host of this process.
 	Runner rollout.Runner
 	// WebhookAddresses allows webhooks at some addresses that are not public; nil: none.
@@ -223,6 +225,12 @@ func New(config Config) *API {
 		mux.HandleFunc(pattern, handle)
 	}
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		if config.Alive != nil {
+			if err := config.Alive(); err != nil {
+				plain(w, http.StatusServiceUnavailable, err.Error()+"\n")
+				return
+			}
+		}
 		plain(w, http.StatusOK, "ok\n")
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {

@@ -294,6 +294,7 @@ func fromError(err error) *huma.ErrorModel {
 	case errors.Is(err, raftstore.ErrTooLarge):
 		return problem(http.StatusRequestEntityTooLarge, "the change is too large for one request; send it in parts")
 	case errors.Is(err, raftstore.ErrNotLeader), errors.Is(err, raftstore.ErrClosed), errors.Is(err, raftstore.ErrHalted),
+		errors.Is(err, raftstore.ErrHung),
 		errors.Is(err, peer.ErrUnreachable), errors.Is(err, context.DeadlineExceeded):
 		return problem(http.StatusServiceUnavailable, "the control plane cannot respond right now ("+err.Error()+"); try again")
 	case errors.Is(err, context.Canceled):

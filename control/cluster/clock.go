@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"suodi/raftstore"
 )
 
 const (
@@ -12,6 +14,8 @@ const (
 	// maxClockRoundTrip is how long the answer may take; the clock is wrong by half of
 	// that at most.
 	maxClockRoundTrip = 500 * time.Millisecond
+	// maxClockDrift is how far a node's clock may move from the cluster's time before that counts as a jump.
+	maxClockDrift = time.Second
 	// freshTimeout is how long a node counts as up to date after it had all that its leader had.
 	freshTimeout = 3 * time.Second
 	// clockSaveInterval is how often a node saves its time to disk. After a crash it
@@ -19,21 +23,85 @@ const (
 	clockSaveInterval = 10 * time.Minute
 )
 
-// clock is the cluster's time, which is that of the leader's clock. Followers ask the leader
-// for it, so that an edge sees the same time whichever node it is connected to. Without a
-// leader the last known offset stays in use.
+// clock is the cluster's time. That is the time of the leader's clock while a majority of the voters agrees with
+// it, and otherwise the time of the majority. Followers ask the leader for it, so that an edge sees the same time
+// whichever node it is connected to. In between it runs on evenly, whatever happens to this node's clock.
 type clock struct {
 	*Node
-	offset    atomic.Int64 // the leader's clock minus this node's, nanoseconds
+	setting   atomic.Pointer[clockSetting] // nil until the time is known
+	known     chan struct{}                // closed once it is
 	started   time.Time
 	lastFresh atomic.Int64 // when this node last had the leader's newest state, nanoseconds since started; 0: never
 }
 
-// Now returns the cluster's time.
-func (c *clock) Now() time.Time { return c.config.Now().Add(time.Duration(c.offset.Load())) }
+// clockSetting is the cluster's time as this node last learned it. It is immutable.
+type clockSetting struct {
+	reading *clockReading
+	offset  time.Duration // the cluster's time minus this node's clock
+}
+
+func newClock(n *Node) *clock {
+	return &clock{Node: n, known: make(chan struct{}), started: time.Now()}
+}
+
+// Now returns the cluster's time. Until that is known, and on the only voter, it is this node's.
+func (c *clock) Now() time.Time {
+	own, setting := c.config.Now(), c.setting.Load()
+	if setting == nil {
+		return own
+	}
+	now, even := own.Add(setting.offset), setting.reading.at(time.Now())
+	switch {
+	case now.Sub(even).Abs() <= maxClockDrift:
+		return now
+	case c.IsOnlyVoter(): // no other clock could contradict
+		return own
+	default: // this node's clock has jumped
+		return even
+	}
+}
 
 // Now returns the cluster's time.
 func (n *Node) Now() time.Time { return n.clock.Now() }
+
+// current returns a reading of the cluster's time; nil until that is known.
+func (c *clock) current() *clockReading {
+	if !c.isKnown() {
+		return nil
+	}
+	return &clockReading{shown: c.Now().Round(0), taken: time.Now()}
+}
+
+// set sets the cluster's time. Only run's goroutine calls it.
+func (c *clock) set(reading *clockReading, offset time.Duration) {
+	if c.setting.Swap(&clockSetting{reading, offset}) == nil {
+		close(c.known)
+	}
+}
+
+// follow sets the cluster's time to that of another node.
+func (c *clock) follow(other *clockReading) { c.set(other, other.at(time.Now()).Sub(c.config.Now())) }
+
+// ownSkew returns how far this node's clock is ahead of the cluster's time.
+func (c *clock) ownSkew() time.Duration { return c.config.Now().Round(0).Sub(c.Now()) }
+
+// isKnown reports whether Now returns the cluster's time, and not that of a clock that nobody has confirmed.
+func (c *clock) isKnown() bool { return c.setting.Load() != nil || c.IsOnlyVoter() }
+
+// await waits until the cluster's time is known: a node may be elected right after it has started with a wrong clock.
+func (c *clock) await(ctx context.Context) error {
+	if c.isKnown() {
+		return nil
+	}
+	select {
+	case <-c.known:
+		return nil
+	case <-time.After(statusTimeout):
+		return raftstore.ErrNotLeader // not yet; callers retry
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
 
 // isFresh reports whether this node answers with the newest state: it leads, or had all that its
 // leader had within the last seconds.
@@ -42,14 +110,16 @@ func (c *clock) isFresh() bool {
 	return c.Leads() || fresh > 0 && time.Since(c.started)-time.Duration(fresh) < freshTimeout
 }
 
-// run follows the leader's clock until ctx ends.
+// run keeps the cluster's time until ctx ends.
 func (c *clock) run(ctx context.Context) {
 	ticker := time.NewTicker(clockSyncInterval)
 	defer ticker.Stop()
 	saved := time.Now()
+	wrong := false
 	for {
 		changed := c.store.LeaderChange()
 		c.sync(ctx)
+		wrong = c.logSkew(wrong)
 		mark := c.jumps.mark() // also detects jumps
 		if time.Since(saved) >= clockSaveInterval {
 			saved = time.Now()
@@ -73,28 +143,44 @@ func (c *clock) run(ctx context.Context) {
 	}
 }
 
-// sync asks the leader for the time, and what it has applied.
+// logSkew logs when this node's clock has become wrong, or right again, and reports whether it is wrong.
+func (c *clock) logSkew(wasWrong bool) (wrong bool) {
+	skew := c.ownSkew()
+	wrong = skew.Abs() > maxSkew
+	switch {
+	case wrong && !wasWrong:
+		c.logger.Warn("this node's clock differs from the cluster's time, which is used instead", "ahead", skew.Round(time.Second))
+	case !wrong && wasWrong:
+		c.logger.Info("this node's clock is right again")
+	}
+	return wrong
+}
+
+// sync learns the cluster's time: from the leader, or from the voters if this node leads or has not learned it yet.
 func (c *clock) sync(ctx context.Context) {
 	_, address, self := c.store.Leader()
-	switch {
-	case self:
-		c.offset.Store(0)
-		return
-	case address == "":
-		return
+	if !self && address != "" {
+		c.followLeader(ctx, address)
 	}
+	if self || c.setting.Load() == nil {
+		c.followVoters(ctx)
+	}
+}
+
+// followLeader asks the leader for the time, and what it has applied.
+func (c *clock) followLeader(ctx context.Context, address string) {
 	ctx, cancel := context.WithTimeout(ctx, maxClockRoundTrip)
 	defer cancel()
 	asked := time.Now()
 	index, leaderTime, err := c.peers.ReadIndex(ctx, address)
-	took := time.Since(asked)
+	answered := time.Now()
 	if err == nil {
-		c.keeping.leaderApplied(index, c.store.Applied(), time.Now())
+		c.keeping.leaderApplied(index, c.store.Applied(), answered)
 	}
-	if err != nil || took > maxClockRoundTrip {
+	if err != nil || answered.Sub(asked) > maxClockRoundTrip {
 		return // the next attempt follows soon
 	}
-	c.offset.Store(int64(leaderTime.Add(took / 2).Sub(c.config.Now())))
+	c.follow(newClockReading(leaderTime, asked, answered))
 	if c.store.WaitApplied(ctx, index) == nil {
 		c.lastFresh.Store(int64(time.Since(c.started)))
 	}

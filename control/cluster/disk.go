@@ -81,7 +81,7 @@ func (n *Node) checkDiskSpace(ctx context.Context) {
 	}
 	members := n.Health(ctx)
 	n.voters.Store(countVoters(members))
-	if err != nil && n.transferToVoterWithSpace(ctx, members) {
+	if err != nil && n.transferToHealthyVoter(ctx, members, "the disk is full") {
 		return
 	}
 	if err := checkVoterDisks(members); err != nil {
@@ -91,16 +91,16 @@ func (n *Node) checkDiskSpace(ctx context.Context) {
 	}
 }
 
-// transferToVoterWithSpace transfers leadership to a healthy voter; its disk is not full, or it
-// would not be healthy.
-func (n *Node) transferToVoterWithSpace(ctx context.Context, members []MemberHealth) bool {
+// transferToHealthyVoter transfers leadership to the first healthy voter among members that accepts it. The disk of
+// a healthy one is not full.
+func (n *Node) transferToHealthyVoter(ctx context.Context, members []MemberHealth, reason string) bool {
 	for _, h := range members {
 		if h.ID == n.id || !h.Voter || !h.Healthy() {
 			continue
 		}
 		err := n.store.Lead(ctx, h.ID)
 		if err == nil {
-			n.logger.Warn("leadership transferred because the disk is full", "node", h.ID)
+			n.logger.Warn("leadership transferred", "node", h.ID, "reason", reason)
 			return true
 		}
 		n.logger.Warn("cannot transfer leadership", "node", h.ID, "error", err)

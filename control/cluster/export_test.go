@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"suodi/control/state/statepb"
@@ -92,4 +93,25 @@ func CutOff(to int, silent bool, health ...MemberHealth) []string {
 		health[i].leader = health[0].ID
 	}
 	return cutOff(health[to], health, health[0].ID, silent)
+}
+
+// ChooseClock returns the index of the clock that the cluster's time follows, or -1. All clocks are given by how far
+// they are ahead; current is nil while the cluster's time is not known.
+func ChooseClock(ahead []time.Duration, voters int, current *time.Duration) int {
+	now := time.Now()
+	var clocks []*clockReading
+	for _, by := range ahead {
+		clocks = append(clocks, newClockReading(now.Add(by), now, now))
+	}
+	var running *clockReading
+	if current != nil {
+		running = newClockReading(now.Add(*current), now, now)
+	}
+	return slices.Index(clocks, chooseClock(clocks, voters, running))
+}
+
+// ConfirmTime returns an error unless a majority of the voters agrees with a time.
+func ConfirmTime(now time.Time, health ...MemberHealth) error {
+	_, err := confirmedTime(now, health)
+	return err
 }

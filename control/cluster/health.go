@@ -31,6 +31,7 @@ type MemberHealth struct {
 	raftstore.Member
 	Status  *peerpb.StatusResponse // nil: no answer
 	Err     error                  // why Status is nil
+	clock   *clockReading          // nil: no answer, or one too slow to tell the time by
 	leader  string                 // the leader known to the node that asked
 	applied uint64                 // the last index applied on the node that asked
 }
@@ -59,23 +60,48 @@ func (n *Node) Health(ctx context.Context) []MemberHealth {
 		list[i] = MemberHealth{Member: m, leader: leader, applied: n.store.Applied()}
 		if m.ID == n.id {
 			list[i].Status = n.status()
+			list[i].clock = &clockReading{shown: n.config.Now().Round(0), taken: time.Now()}
 			continue
 		}
 		requests.Go(func() {
+			asked := time.Now()
 			st, err := n.peers.Status(ctx, m.Address)
 			if err == nil && st.GetNodeId() != m.ID {
 				st, err = nil, errOtherNode
 			}
 			list[i].Status, list[i].Err = st, err
+			if st.GetTime() != 0 && time.Since(asked) <= statusTimeout {
+				list[i].clock = newClockReading(time.Unix(0, st.GetTime()), asked, time.Now())
+			}
 		})
 	}
 	requests.Wait()
+	if n.store.Hung() != nil { // this node has missed the election, which is not the others' fault
+		leader = claimedLeader(list)
+		for i := range list {
+			list[i].leader = leader
+		}
+	}
 	return list
 }
 
+// claimedLeader returns the member that says that it leads, in the newest term; empty if none does.
+func claimedLeader(members []MemberHealth) (id string) {
+	term := uint64(0)
+	for _, h := range members {
+		if h.Status.GetLeaderId() == h.ID && h.Status.GetTerm() >= term {
+			id, term = h.ID, h.Status.GetTerm()
+		}
+	}
+	return id
+}
+
+// Alive returns an error while this node's disk hangs. Other nodes have no bearing on it.
+func (n *Node) Alive() error { return n.store.Hung() }
+
 // status returns this node's status, which other nodes ask for.
 func (n *Node) status() *peerpb.StatusResponse {
-	st := n.store.Status()
+	st := n.store.StatusFromMemory()
 	answer := &peerpb.StatusResponse{
 		NodeId: st.NodeID, Version: n.config.Version, State: st.State, Term: st.Term, Applied: st.Applied,
 		LeaderId: st.Leader.ID, Contact: -1, Api: n.apiURL, Feed: n.feedAddress(), Epoch: st.Epoch,

@@ -232,9 +232,22 @@ func (s *peerService) lead(ctx context.Context, id string) error {
 		if !m.Voter {
 			return fmt.Errorf("%w: node %s is not a voter and cannot lead", peer.ErrInvalid, id)
 		}
+		if err := s.checkClockOf(ctx, id); err != nil {
+			return fmt.Errorf("%w: %w", peer.ErrInvalid, err)
+		}
 	}
 	if err := s.store.Lead(ctx, id); err != nil {
 		return fmt.Errorf("%w: cannot transfer leadership: %w", peer.ErrInvalid, err)
+	}
+	return nil
+}
+
+// checkClockOf returns an error if a member's clock is wrong: as the leader it would hand over at once.
+func (s *peerService) checkClockOf(ctx context.Context, id string) error {
+	for _, h := range s.Health(ctx) {
+		if h.ID == id {
+			return s.clock.clockError(h)
+		}
 	}
 	return nil
 }

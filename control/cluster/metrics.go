@@ -20,12 +20,17 @@ var (
 	diskSize       = prometheus.NewDesc("suodi_disk_size_bytes", "Size of the disk that holds the node's data.", nil, nil)
 	voters         = prometheus.NewDesc("suodi_voters", "Voters in the cluster. Only reported by the leader.", nil, nil)
 	healthyVoters  = prometheus.NewDesc("suodi_healthy_voters", "Healthy voters. Only reported by the leader.", nil, nil)
+	ready          = prometheus.NewDesc("suodi_node_ready", "1 while this node works, and leads or has its leader's newest changes.", nil, nil)
+	clockSkew      = prometheus.NewDesc("suodi_clock_skew_seconds", "How far this node's clock is from the cluster's time, in either direction.", nil, nil)
+	clusterTime    = prometheus.NewDesc("suodi_cluster_time_seconds", "The cluster's time, by which links open and close, in Unix time.", nil, nil)
 	edgeBehind     = prometheus.NewDesc("suodi_connected_edge_behind_seconds", "Age of the oldest change that an edge connected to this node has not acknowledged; 0 if the edge is up to date.", []string{"edge"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (c collector) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{buildInfo, clusterVersion, diskFree, diskSize, voters, healthyVoters, edgeBehind} {
+	for _, d := range []*prometheus.Desc{
+		buildInfo, clusterVersion, diskFree, diskSize, voters, healthyVoters, ready, clockSkew, clusterTime, edgeBehind,
+	} {
 		to <- d
 	}
 }
@@ -47,6 +52,13 @@ func (c collector) Collect(to chan<- prometheus.Metric) {
 		gauge(diskFree, float64(free))
 		gauge(diskSize, float64(size))
 	}
+	if status := n.status(); status.GetError() == "" && !status.GetCatchingUp() {
+		gauge(ready, 1)
+	} else {
+		gauge(ready, 0)
+	}
+	gauge(clockSkew, n.clock.ownSkew().Abs().Seconds())
+	gauge(clusterTime, float64(n.Now().UnixMilli())/1e3)
 	if count := n.voters.Load(); count != nil {
 		gauge(voters, float64(count.all))
 		gauge(healthyVoters, float64(count.healthy))

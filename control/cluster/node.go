@@ -159,7 +159,7 @@ func (n *Node) Open(ctx context.Context, peers, edges net.Listener) error {
 		return id, 1
 	})
 	n.reads = &readBatcher{read: n.confirmRead}
-	n.clock = &clock{Node: n, started: time.Now()}
+	n.clock = newClock(n)
 	return n.config.Registry.Register(collector{n})
 }
 

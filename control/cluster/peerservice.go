@@ -68,7 +68,10 @@ func (s *peerService) ReadIndex(ctx context.Context) (uint64, time.Time, error) 
 	if err := s.store.ReadIndex(ctx); err != nil {
 		return 0, time.Time{}, err
 	}
-	return s.store.Applied(), s.config.Now(), nil
+	if err := s.clock.await(ctx); err != nil {
+		return 0, time.Time{}, err
+	}
+	return s.store.Applied(), s.Now(), nil
 }
 
 // Status implements peer.Node.

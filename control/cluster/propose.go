@@ -124,12 +124,18 @@ func (n *Node) withLeader(ctx context.Context, local bool, do func(address strin
 		if n.store.Err() != nil {
 			return n.store.Err()
 		}
+		if hung := n.store.Hung(); hung != nil { // it learns of no other leader until its disk responds
+			return fmt.Errorf("%w: %w", raftstore.ErrNotLeader, hung)
+		}
 		select {
 		case <-changed:
 		case <-time.After(25 * time.Millisecond): // an election may be in progress
 		case <-n.config.Closing.Done():
 			return raftstore.ErrClosed
 		case <-waiting.Done():
+			if errors.Is(err, peer.ErrUnreachable) {
+				return fmt.Errorf("%w, and cannot connect to the leader, node %s at %s", raftstore.ErrNotLeader, id, address)
+			}
 			return fmt.Errorf("%w, and none is known", raftstore.ErrNotLeader)
 		}
 	}
@@ -159,6 +165,9 @@ func (n *Node) commit(ctx context.Context, batch []*proposal) error {
 	if err := n.checkRoom(); err != nil {
 		return err
 	}
+	if err := n.clock.await(ctx); err != nil {
+		return err
+	}
 	var stale []*proposal
 	result, index, err := n.store.ApplyFrom(ctx, func(r raftstore.Reader) (_ []byte, err error) {
 		if batch, stale, err = splitStale(r, batch); err != nil {
@@ -167,7 +176,7 @@ func (n *Node) commit(ctx context.Context, batch []*proposal) error {
 		if len(batch) == 0 {
 			return nil, peer.ErrStaleCatalog
 		}
-		return encodeEntry(batch, n.config.Now()), nil
+		return encodeEntry(batch, n.Now()), nil
 	})
 	if err != nil {
 		return err

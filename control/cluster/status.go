@@ -95,15 +95,22 @@ func (n *Node) Describe(ctx context.Context) (*Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	leader, _, _ := n.store.Leader()
+	health := n.Health(ctx)
+	leader := ""
+	if len(health) > 0 { // a node that is joining knows no members yet
+		leader = health[0].leader
+	}
 	status := &Status{
 		ID: n.store.ClusterID(), Epoch: n.store.Epoch(), Node: n.id, Leader: leader,
 		Voters: int(wanted.GetVoters()), Formed: wanted.GetFormed(), Applied: n.store.Applied(),
 		ClusterVersion: version, AvailableVersion: version, Hints: []string{},
 	}
-	health := n.Health(ctx)
 	for _, h := range health {
-		status.Nodes = append(status.Nodes, statusOf(h, leader, status.Applied))
+		node := statusOf(h, leader, status.Applied)
+		if err := n.clock.clockError(h); err != nil && node.Error == "" {
+			node.Error = err.Error()
+		}
+		status.Nodes = append(status.Nodes, node)
 	}
 	voters := countVoters(health)
 	status.Hints = append(status.Hints, n.hints(health, status.Voters, voters.all, voters.healthy, leader)...)
@@ -117,9 +124,6 @@ func (n *Node) Describe(ctx context.Context) (*Status, error) {
 	}
 	return status, nil
 }
-
-// maxSkew is how far the clocks of two nodes may be apart.
-const maxSkew = 3 * time.Second
 
 // hints lists problems that need an operator's attention.
 func (n *Node) hints(health []MemberHealth, wanted, voters, alive int, leader string) (hints []string) {
@@ -146,8 +150,8 @@ func (n *Node) hints(health []MemberHealth, wanted, voters, alive int, leader st
 		for _, problem := range h.Status.GetBackupProblems() {
 			hints = append(hints, fmt.Sprintf("backups on node %s: %s", h.ID, problem))
 		}
-		if at := h.Status.GetTime(); at != 0 && n.config.Now().Sub(time.Unix(0, at)).Abs() > maxSkew {
-			hints = append(hints, fmt.Sprintf("the clocks of nodes %s and %s differ: synchronize the clocks of all machines (NTP)", h.ID, n.id))
+		if err := n.clock.clockError(h); err != nil {
+			hints = append(hints, err.Error())
 		}
 		silent, cut := slices.Contains(known.silent, h.ID), []string(nil)
 		if silent || slices.Contains(known.steady, h.ID) { // others may not have seen yet that it is back
@@ -155,6 +159,9 @@ func (n *Node) hints(health []MemberHealth, wanted, voters, alive int, leader st
 		}
 		for _, from := range cut {
 			hints = append(hints, fmt.Sprintf("node %s cannot connect to node %s at %s, but others can: open that port in the firewalls between them", from, h.ID, h.Address))
+		}
+		if len(cut) == 0 && !silent && h.Status == nil {
+			hints = append(hints, fmt.Sprintf("node %s does not respond at %s", h.ID, h.Address))
 		}
 		if len(cut) == 0 && silent {
 			hints = append(hints, fmt.Sprintf("node %s has been silent for more than a minute: bring it back and check that firewalls let the other nodes connect to %s, or replace it: `suodi cluster remove %s`, then add another node with a new id",

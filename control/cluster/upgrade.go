@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"suodi/control/durable"
@@ -19,9 +20,10 @@ const upgradeFileName = "upgrade.json"
 // upgrade is that record. The time since the upgrade starts again if another program has opened
 // the state in between, as after a downgrade, and after a crash, which looks the same.
 type upgrade struct {
-	dir string
+	dir     string
+	started atomic.Int64 // record.Since, for readers that must not wait for the disk
 
-	mu     sync.Mutex
+	mu     sync.Mutex // held while the file is written
 	record upgradeRecord
 }
 
@@ -60,11 +62,7 @@ func readUpgrade(dir string, version uint32, now time.Time) (current *upgrade, c
 }
 
 // since returns when the node was upgraded, in seconds since 1970.
-func (u *upgrade) since() int64 {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.record.Since
-}
+func (u *upgrade) since() int64 { return u.started.Load() }
 
 // limitStart moves an upgrade time in the future to now: the clock was fast when it was recorded.
 func (u *upgrade) limitStart(now time.Time) error {
@@ -99,6 +97,7 @@ func (u *upgrade) close(clock clockMark) error {
 
 // write saves the record; the mutex is held.
 func (u *upgrade) write() error {
+	u.started.Store(u.record.Since)
 	data, err := json.Marshal(u.record)
 	if err != nil {
 		return err

@@ -1,10 +1,12 @@
 package clusters
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -77,18 +79,55 @@ become two by mistake.`,
 func statusCommand(c *command.Line) *cobra.Command {
 	return &cobra.Command{
 		Use: "status", Short: "Show the control nodes and any problems", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
+		Long: `Show the control nodes, and everything that needs attention. The command fails if there is
+no leader, or a control node is broken: it does not respond, its disk is full or hangs, or its
+clock is wrong. With --json, it succeeds whenever it gets an answer.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := printCluster(c)(command.Get(cmd.Context(), c, (*client.Client).GetCluster)); err != nil || c.JSON {
+			status, got, err := command.Get(cmd.Context(), c, (*client.Client).GetCluster)
+			if err := printCluster(c)(status, got, err); err != nil || c.JSON {
 				return err
 			}
-			if edges, _, err := command.Get(cmd.Context(), c, (*client.Client).ListFleet); err == nil { // a token for backups may not see them
-				for _, f := range fleet.Problems(edges) {
-					c.Say("attention: %s: %s; %s", f.Where, output.Printable(f.What), f.Mend)
-				}
-			}
-			return nil
+			printEdgeProblems(cmd.Context(), c)
+			return checkNodes(status)
 		},
 	}
+}
+
+// fleetTimeout is how long the status waits for the list of edges, which a node without a leader may not have.
+const fleetTimeout = 5 * time.Second
+
+// printEdgeProblems prints what is wrong with the edges.
+func printEdgeProblems(ctx context.Context, c *command.Line) {
+	ctx, cancel := context.WithTimeout(ctx, fleetTimeout)
+	defer cancel()
+	edges, _, err := command.Get(ctx, c, (*client.Client).ListFleet)
+	switch {
+	case err == nil:
+		for _, f := range fleet.Problems(edges) {
+			c.Say("attention: %s: %s; %s", f.Where, output.Printable(f.What), f.Mend)
+		}
+	case !errors.Is(err, client.ErrForbidden): // a token for backups may not see them
+		c.Say("attention: the edges were not checked: %s", output.Printable(err.Error()))
+	}
+}
+
+// checkNodes returns an error that names the broken nodes, or says that there is no leader.
+func checkNodes(status *client.ClusterStatus) error {
+	var broken []string
+	for _, node := range status.Nodes {
+		if node.Error != "" {
+			broken = append(broken, node.ID)
+		}
+	}
+	switch {
+	case len(broken) == 1:
+		return fmt.Errorf("node %s needs attention", broken[0])
+	case len(broken) > 1:
+		return fmt.Errorf("nodes %s need attention", strings.Join(broken, ", "))
+	case status.Leader == "":
+		return errors.New("there is no leader")
+	}
+	return nil
 }
 
 // printCluster returns a function that prints the answer of a request about the

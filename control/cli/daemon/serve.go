@@ -271,14 +271,25 @@ func adminToken(c *command.Line) (string, error) {
 // errAborted reports that a second signal ended the program at once.
 var errAborted = errors.New("stopped immediately by a second signal: requests in flight were cut off")
 
-// closeNode closes a node, but does not wait for it after a second signal.
+// aliveEvery is how often a node that is closing is asked whether its disk hangs.
+const aliveEvery = 250 * time.Millisecond
+
+// closeNode closes a node, but does not wait for it after a second signal, or for a disk that hangs.
 func closeNode(c *command.Line, node *control.Server) error {
 	closed := make(chan error, 1)
 	go func() { closed <- node.Close() }()
-	select {
-	case err := <-closed:
-		return err
-	case <-c.Abort:
-		return errAborted
+	ticker := time.NewTicker(aliveEvery)
+	defer ticker.Stop()
+	for {
+		select {
+		case err := <-closed:
+			return err
+		case <-c.Abort:
+			return errAborted
+		case <-ticker.C:
+		}
+		if err := node.Alive(); err != nil {
+			return fmt.Errorf("stopped without waiting for the disk; no acknowledged change is lost: %w", err)
+		}
 	}
 }
