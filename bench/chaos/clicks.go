@@ -14,9 +14,8 @@ import (
 
 const propClicks = "every click counts once"
 
-// losing are the faults after which clicks may be missing: their files were lost or never
-// written, or they count for days outside the range that countClicks reads.
-var losing = []string{"torn files of an edge", "full disk on an edge", "clock of the leader months ahead"}
+// losing are the faults after which clicks may be missing: their files were lost or never written.
+var losing = []string{"torn files of an edge", "full disk on an edge"}
 
 // clicks counts the visits that may have been counted as clicks.
 type clicks struct {

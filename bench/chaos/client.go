@@ -64,6 +64,9 @@ func (k *kit) do(ctx context.Context, op operation, first int) outcome {
 	for try := first; ctx.Err() == nil; try++ {
 		host := k.nodes[try%len(k.nodes)].host
 		var got struct{ URL string }
+		if op.Kind != read {
+			k.changes.begin()
+		}
 		status, err := k.send(ctx, host, op, idempotency, &got)
 		// 499 is "client closed request"; a node that lost its leader may answer it.
 		if err != nil || status >= 499 || status == http.StatusTooManyRequests {
@@ -73,6 +76,9 @@ func (k *kit) do(ctx context.Context, op operation, first int) outcome {
 			continue
 		}
 		op.Outcome, op.Got, op.Status = judged(op.Kind, status), got.URL, status
+		if op.Kind != read {
+			k.changes.end()
+		}
 		break
 	}
 	op.Return = k.history.now()

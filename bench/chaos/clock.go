@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"sync"
 	"time"
 )
 
@@ -25,21 +26,91 @@ func (k *kit) step(ctx context.Context, p *process, r *rand.Rand, shift time.Dur
 // jumpAfter is how long after a node's start its clock jumps: by then the node leads.
 const jumpAfter = 6 * time.Second
 
+// jumpWhileLeading restarts a node with a clock that jumps, makes it the leader before that, and returns when
+// the clock has jumped.
+func (k *kit) jumpWhileLeading(ctx context.Context, p *process, shift time.Duration) error {
+	p.kill()
+	jumps := time.Now().Add(jumpAfter)
+	if err := p.start(fmt.Sprintf("SUODI_CLOCK_STEP=%s@%s", shift, jumpAfter)); err != nil {
+		return err
+	}
+	before, cancel := context.WithDeadline(ctx, jumps)
+	defer cancel()
+	if k.lead(before, p) != nil { // a busy machine; with its wrong clock, the node is refused as the leader
+		k.summary.fault("  the clock jumped before its node led")
+	}
+	pause(ctx, time.Until(jumps))
+	return nil
+}
+
 // jump makes the clock of a node jump while it leads.
 func (k *kit) jump(ctx context.Context, p *process, r *rand.Rand, shift time.Duration) error {
 	p.beginFault()
 	defer p.endFault()
-	p.kill()
-	begin := time.Now()
-	if err := p.start(fmt.Sprintf("SUODI_CLOCK_STEP=%s@%s", shift, jumpAfter)); err != nil {
+	if err := k.jumpWhileLeading(ctx, p, shift); err != nil {
 		return err
 	}
-	err := k.lead(ctx, p)
-	pause(ctx, jumpAfter-time.Since(begin))
 	hold(ctx, r)
-	err = errors.Join(err, k.writable(ctx))
+	err := k.writable(ctx)
 	p.kill()
 	return errors.Join(err, p.start())
+}
+
+const propClock = "one wrong clock opens no link and closes none"
+
+// loneShift is how far the lone wrong clock is ahead; the links that it must not affect open or close in half of that.
+const loneShift = 2 * time.Hour
+
+// loneClock sets the leader's clock ahead. The leader must hand over and be named, and meanwhile no edge may open
+// a link that is embargoed, or close one that has not expired.
+func (k *kit) loneClock(ctx context.Context, p *process, r *rand.Rand) error {
+	n, limit := sequence.Add(1), time.Now().Add(loneShift/2).Format(time.RFC3339)
+	embargoed, expiring := fmt.Sprintf("embargoed-%d", n), fmt.Sprintf("expiring-%d", n)
+	err := errors.Join(
+		k.createOutside(ctx, embargoed, map[string]string{"not_before": limit}),
+		k.createOutside(ctx, expiring, map[string]string{"not_after": limit}),
+	)
+	for _, e := range k.edges {
+		err = errors.Join(err, k.awaitLink(ctx, e, expiring))
+	}
+	if err != nil {
+		return err
+	}
+	visiting, stop := context.WithCancel(ctx)
+	var visitors sync.WaitGroup
+	defer visitors.Wait()
+	defer stop()
+	for _, e := range k.edges {
+		visitors.Go(func() { k.visitTimed(visiting, e, embargoed, expiring) })
+	}
+	p.beginFault()
+	defer p.endFault()
+	if err := k.jumpWhileLeading(ctx, p, loneShift); err != nil {
+		return err
+	}
+	err = eventually(ctx, func() error {
+		return errors.Join(k.checkHandedOver(ctx, p), k.checkAlert(ctx, "SuodiClockWrong", p), k.checkStatusNames(ctx, p))
+	})
+	hold(ctx, r)
+	p.kill() // edges also get no wrong time from a node that starts with it
+	err = errors.Join(err, p.start("SUODI_CLOCK_STEP="+loneShift.String()), k.awaitVoters(ctx))
+	hold(ctx, r)
+	p.kill()
+	return errors.Join(err, p.start())
+}
+
+// visitTimed visits an embargoed and an expiring link at an edge, until ctx ends or one is answered wrongly.
+func (k *kit) visitTimed(ctx context.Context, e *process, embargoed, expiring string) {
+	for pause(ctx, 5*visitPause) {
+		if answer, err := k.answer(e, embargoed); err == nil && answer.Location == lateURL(embargoed) {
+			k.violated(propClock, "%s revealed the destination of /%s", e.host, embargoed)
+			return
+		}
+		if answer, err := k.answer(e, expiring); err == nil && answer.Location != lateURL(expiring) {
+			k.violated(propClock, "%s answered /%s with %d", e.host, expiring, answer.Status)
+			return
+		}
+	}
 }
 
 // Links in the trash are kept for trashDays. trashLook is the longest interval at which a
@@ -60,14 +131,12 @@ func (k *kit) jumpOverTrash(ctx context.Context, p *process, r *rand.Rand) error
 	}
 	p.beginFault()
 	defer p.endFault()
-	p.kill()
-	if err := p.start(fmt.Sprintf("SUODI_CLOCK_STEP=%dh@%s", 24*(trashDays+r.IntN(400)), jumpAfter)); err != nil {
+	if err := k.jumpWhileLeading(ctx, p, time.Duration(trashDays+r.IntN(400))*24*time.Hour); err != nil {
 		return err
 	}
-	err := k.lead(ctx, p)
-	pause(ctx, jumpAfter+trashLook)
+	pause(ctx, trashLook)
 	p.kill()
-	if err = errors.Join(err, p.start(), k.writable(ctx)); err != nil {
+	if err := errors.Join(p.start(), k.writable(ctx)); err != nil {
 		return err
 	}
 	return k.inTrash(ctx, slug)

@@ -4,7 +4,8 @@
 // links, followers read the feed and visitors open links. A seeded schedule of faults
 // kills, freezes and restarts processes, partitions and slows the network, fills disks, takes
 // them away or makes them read-only, leaves nodes without file descriptors, corrupts files,
-// skews clocks, restores backups, has edges taken over and crashes programs at failpoints.
+// skews clocks, restores backups, has edges taken over and crashes programs at failpoints. Long runs
+// also make disks hang, empty the backup store, and keep nodes and edges down.
 //
 // The invariants:
 //
@@ -18,10 +19,13 @@
 //     plane says.
 //   - No click and no order counts twice, and no accepted order is lost.
 //   - Once a fault has ended, writes are accepted again.
+//   - One wrong clock opens no link and closes none.
+//   - Whenever changes or visits have failed for 15 s, the culprit is not ready, `suodi cluster
+//     status` names it, and the expression of an alert holds for it.
 //   - No process exits except by a fault, and none reports a race or a panic. A control node
 //     whose disk broke ends by itself and says why in a few lines.
 //
 // The kit is an ordinary client and must not know how control plane and edge work
-// inside. It needs Linux, root, iproute2, nftables and util-linux: Supervise creates the
-// namespaces and runs the kit in one of them, Run is the kit.
+// inside. It needs Linux, root, iproute2, nftables and util-linux, and for hung disks e2fsprogs and
+// loop devices: Supervise creates the namespaces and runs the kit in one of them, Run is the kit.
 package chaos

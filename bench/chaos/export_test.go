@@ -43,3 +43,17 @@ func (f *follower) Revert() { f.revert() }
 const (
 	Order, Same, Travel = propOrder, propSame, propTravel
 )
+
+// Alerts returns the alerts among rules, as `suodi ops alerts --json` prints them, that hold for some metrics.
+func Alerts(rules, metrics string) (names []string, err error) {
+	parsed, err := parseRules([]byte(rules))
+	for _, rule := range parsed {
+		if rule.holds(metrics) {
+			names = append(names, rule.name)
+		}
+	}
+	return names, err
+}
+
+// CallsAttentionTo reports whether the output of `suodi cluster status` calls attention to a node or an edge.
+func CallsAttentionTo(status, id string) bool { return callsAttentionTo(status, id) }

@@ -75,8 +75,10 @@ type kit struct {
 	starts     atomic.Int64
 	goroutines sync.WaitGroup
 	random     *rand.Rand // of the schedule
+	rules      []alertRule
 
 	changing  sync.RWMutex // write-locked while clients must not change links
+	changes   outage
 	history   *history
 	followers []*follower
 	ledger    *ledger
@@ -114,6 +116,9 @@ func Run(ctx context.Context, config Config) (summary *Summary, err error) {
 		}
 	}()
 	begin := time.Now()
+	if err := k.loadRules(ctx); err != nil {
+		return nil, fmt.Errorf("read the alerting rules: %w", err)
+	}
 	if err := k.startNodes(ctx); err != nil {
 		return nil, fmt.Errorf("start the cluster: %w", err)
 	}
@@ -193,7 +198,7 @@ func (k *kit) trustCA(dir string) error {
 		return err
 	}
 	k.tls, err = identity.TrustTLS(authority, identity.Voter)
-	return err
+	return errors.Join(err, os.WriteFile(filepath.Join(k.config.Dir, authorityFile), authority, 0o600))
 }
 
 // attemptTimeout is how long one node may take to answer one attempt.
@@ -356,14 +361,16 @@ func (k *kit) leader(ctx context.Context) *process {
 	return nil
 }
 
-// work starts clients and visitors.
+// work starts clients and visitors, and watches for their outages.
 func (k *kit) work(ctx context.Context, working *sync.WaitGroup) {
 	for c := range k.config.Clients {
 		working.Go(func() { k.change(ctx, c) })
 	}
 	for _, p := range k.edges {
 		working.Go(func() { k.visit(ctx, p) })
+		working.Go(func() { k.watchOutage(ctx, "visits to "+p.host, &p.visits, []*process{p}) })
 	}
+	working.Go(func() { k.watchOutage(ctx, "changes", &k.changes, k.nodes) })
 	working.Go(func() { k.sell(ctx) })
 }
 

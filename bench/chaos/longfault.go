@@ -29,6 +29,25 @@ var longFaults = []fault{
 	{"clock of the leader months ahead", func(ctx context.Context, k *kit, r *rand.Rand) error {
 		return k.jumpOverTrash(ctx, one(k.nodes, r), r)
 	}},
+	{"lone wrong clock on the leader", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.loneClock(ctx, one(k.nodes, r), r)
+	}},
+	{"hung disk of the leader", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.hangDisk(ctx, r, true)
+	}},
+	{"hung disk of a follower", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.hangDisk(ctx, r, false)
+	}},
+	{"emptied backup store", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.emptyStore(ctx, k.nodes[r.IntN(2)]) // the third one's disk is too small to try a backup on
+	}},
+	{"long outage of two control nodes", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		first := r.IntN(len(k.nodes))
+		return k.keepDown(ctx, k.nodes[first], k.nodes[(first+1)%len(k.nodes)])
+	}},
+	{"long outage of an edge", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.keepDown(ctx, one(k.edges, r))
+	}},
 }
 
 // isolatedMost is how long edges may take to follow another node when theirs has lost the
@@ -153,11 +172,18 @@ func (k *kit) replace(ctx context.Context, p *process, r *rand.Rand) error {
 
 // wipe deletes a control node's data and gives it a new name: names are not used again.
 func (p *process) wipe() error {
+	p.mu.Lock()
+	p.id = fmt.Sprintf("%s-%d", p.host, p.kit.starts.Load())
+	p.mu.Unlock()
+	return p.empty()
+}
+
+// empty deletes a process's data.
+func (p *process) empty() error {
 	left, err := filepath.Glob(filepath.Join(p.dir, "*")) // the folder itself may be a mount point
 	for _, path := range left {
 		err = errors.Join(err, os.RemoveAll(path))
 	}
-	p.id = fmt.Sprintf("%s-%d", p.host, p.kit.starts.Load())
 	return err
 }
 

@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -15,7 +16,7 @@ import (
 )
 
 // process is a program on a host, with a data folder that survives its restarts. One
-// goroutine at a time calls its methods, except health.
+// goroutine at a time calls its methods, except health, name and probe.
 type process struct {
 	kit     *kit
 	host    string
@@ -24,6 +25,7 @@ type process struct {
 	args    []string
 	env     []string // for every start
 	dir     string   // its data
+	visits  outage   // of an edge
 
 	mu           sync.Mutex
 	run          *execution // nil: not running
@@ -70,7 +72,7 @@ func (p *process) launch(env []string, flags ...string) (*execution, error) {
 		return nil, err
 	}
 	e := &execution{
-		cmd: p.kit.network.in(p.host, p.program, slices.Concat(p.args, flags)...), output: path,
+		cmd: p.kit.network.in(p.host, p.program, slices.Concat(p.args, probeArgs(p.host), flags)...), output: path,
 		ready: make(chan struct{}), done: make(chan struct{}),
 	}
 	tie(e.cmd)
@@ -187,6 +189,13 @@ func (p *process) health() (count int, well bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.endedFaults, p.activeFaults == 0
+}
+
+// name returns the id by which the cluster knows the process.
+func (p *process) name() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return cmp.Or(p.id, p.host)
 }
 
 // tail returns the end of a log.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -172,9 +173,16 @@ func (k *kit) backUpFrom(ctx context.Context, p *process, path string) error {
 
 // createLate creates a link that is not in the history.
 func (k *kit) createLate(ctx context.Context, slug, clickParameter string) error {
+	return k.createOutside(ctx, slug, map[string]string{"click_parameter": clickParameter})
+}
+
+// createOutside creates a link with some more fields outside the history. It leads to its lateURL.
+func (k *kit) createOutside(ctx context.Context, slug string, fields map[string]string) error {
+	body := map[string]string{"slug": slug, "url": lateURL(slug)}
+	maps.Copy(body, fields)
 	deadline := time.Now().Add(recovery)
 	for n := 0; ; n++ {
-		status, err := k.call(ctx, k.nodes[n%len(k.nodes)].host, http.MethodPost, "/v1/links", slug, map[string]string{"slug": slug, "url": lateURL(slug), "click_parameter": clickParameter}, nil)
+		status, err := k.call(ctx, k.nodes[n%len(k.nodes)].host, http.MethodPost, "/v1/links", slug, body, nil)
 		if err == nil && status == http.StatusCreated {
 			return nil
 		}

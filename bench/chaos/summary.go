@@ -16,6 +16,7 @@ var ErrViolated = errors.New("invariants were violated")
 // properties are the invariants in the order of the summary.
 var properties = []string{
 	propLinear, propOrder, propSame, propTravel, propHashes, propEnd, propEdges, propVisits, propClicks, propOrders, propRecovers,
+	propClock, propTold,
 }
 
 // Summary is the result of a run.
@@ -34,6 +35,7 @@ type Summary struct {
 	Clicks     uint64                    `json:"clicks"`            // redirected visits
 	Counted    uint64                    `json:"clicks_counted"`    // of these, and of visits without an answer
 	Outages    []time.Duration           `json:"outages,omitempty"` // from each kill of a leader to the next write
+	Judged     int                       `json:"long_outages"`      // of changes or visits, for which the witnesses were asked
 	Recovery   float64                   `json:"recovery"`          // seconds, the longest from the end of a fault to the next write
 	Open       []string                  `json:"open,omitempty"`    // links whose history took too long to check
 	Violations map[string][]string       `json:"violations"`        // by property
@@ -72,6 +74,18 @@ func (s *Summary) recovered(after time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.Recovery = max(s.Recovery, after.Seconds())
+}
+
+func (s *Summary) outageJudged() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.Judged++
+}
+
+func (s *Summary) outagesJudged() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.Judged
 }
 
 func (s *Summary) retried() {
@@ -150,6 +164,9 @@ func (s *Summary) WriteTable(to io.Writer) error {
 					note += fmt.Sprintf(", %d of them not checked in time", len(s.Open))
 				}
 				note += ")"
+			}
+			if p == propTold {
+				note = fmt.Sprintf(" (%d such outages)", s.Judged)
 			}
 			out.printf("  %s%s", p, note)
 		}

@@ -103,9 +103,14 @@ func (k *kit) visit(ctx context.Context, p *process) {
 			slug, to = fmt.Sprintf("k%d-%d", slot, k.history.turns[slot].Load()/opsPerKey), ""
 		}
 		before, well := p.health()
+		p.visits.begin()
 		answer, err := k.answer(p, slug)
 		after, stillWell := p.health()
-		k.visits.count(err == nil && answer.Status < 500)
+		served := err == nil && answer.Status < http.StatusInternalServerError
+		k.visits.count(served)
+		if served {
+			p.visits.end()
+		}
 		if !well || !stillWell || before != after {
 			if err == nil && to != "" && answer.Status < http.StatusInternalServerError && answer.Location != to {
 				k.violated(propVisits, "%s, which has an active fault, responded to /%s with %d %s", p.host, slug, answer.Status, answer.Location)
