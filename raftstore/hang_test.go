@@ -46,6 +46,7 @@ func TestSeverity(t *testing.T) {
 	}{
 		{"failed to get log", raft.ErrLogNotFound, "debug"},
 		{"failed to get log", syscall.EIO, "error"},
+		{"peer has newer term, stopping replication", nil, "info"},
 		{"failed to heartbeat to", syscall.ECONNREFUSED, "warn"},
 		{"failed to append to logs", syscall.ENOSPC, "error"},
 	} {

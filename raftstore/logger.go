@@ -53,6 +53,8 @@ func severity(level hclog.Level, msg string, args []any) hclog.Level {
 	switch {
 	case msg == "failed to get log" && slices.Contains(args, any(raft.ErrLogNotFound)):
 		return hclog.Debug // a follower needs entries that were truncated, and gets a snapshot instead
+	case msg == "peer has newer term, stopping replication":
+		return hclog.Info // another node was elected, as after every hand-over
 	case slices.Contains(peerFailures, msg):
 		return min(level, hclog.Warn)
 	default:
