@@ -305,6 +305,9 @@ var asked = []struct {
 	{id: "forget-password", method: "POST", path: "/v1/sessions/forgotten", body: `{"user":"nobody"}`, fails: 409},
 	{id: "list-providers", method: "GET", path: "/v1/providers"},
 	{id: "get-provider", method: "GET", path: "/v1/providers/none", fails: 404},
+	{id: "list-applicants", method: "GET", path: "/v1/applicants"},
+	{id: "approve-applicant", method: "POST", path: "/v1/applicants/none/approve", fails: 404},
+	{id: "delete-applicant", method: "DELETE", path: "/v1/applicants/none", fails: 404},
 	{id: "list-sign-in-ways", method: "GET", path: "/v1/sessions/ways"},
 	{id: "get-me", method: "GET", path: "/v1/me"},
 	{id: "update-me", method: "PATCH", path: "/v1/me", body: `{"name":"x"}`, fails: 403}, // a token

@@ -235,6 +235,11 @@ func (s *service) mailForgotten(ctx context.Context, name string) error {
 	if err := s.proposeSessions(context.WithValue(ctx, callerKey{}, &c), &statepb.Operation{Operation: &statepb.Operation_PutInvitation{PutInvitation: &statepb.PutInvitation{Invitation: i}}}); err != nil {
 		return err
 	}
+	// A change that came just before the link was stored has not ended it, so the link is not sent.
+	stored, err := s.findUser(ctx, u.GetId())
+	if err != nil || stored.GetAddress() != u.GetAddress() {
+		return err
+	}
 	inChinese := u.GetLanguage() == "zh" || u.GetLanguage() == "" && c.chinese
 	return s.send(ctx, u.GetAddress(), pick(inChinese, "Choose a new password", "设一个新密码"),
 		fmt.Sprintf(pick(inChinese, "Somebody, most likely you, has asked to reset the password for %s.\n\nOpen this link to choose a new one. It works only once, and expires within an hour:\n\n%s\n\nIf it was not you, ignore this message. Your password will not change.\n",

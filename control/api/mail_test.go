@@ -148,3 +148,29 @@ func TestClusterMail(t *testing.T) {
 		}
 	}
 }
+
+// A link that resets a password ends when the password or the address changes, whoever changes it, and only then.
+func TestResetLinkEnds(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	zoe := n.invite("Zoe", `"role":"editor"`)
+	const current = `"current_password":"correct horse battery"}`
+	for _, change := range []struct {
+		by                 *node
+		method, path, body string
+		status             int // of the link afterwards
+	}{
+		{zoe, "PATCH", "/v1/me", `{"language":"zh"}`, 200},
+		{zoe, "PATCH", "/v1/me", `{"address":"new@example.com",` + current, 410},
+		{zoe, "PATCH", "/v1/me", `{"password":"another horse battery",` + current, 410},
+		{n, "PATCH", "/v1/users/zoe", `{"address":"zoe@example.com"}`, 410},
+		{n, "PUT", "/v1/users/zoe@example.com", `{"roles":[{"role":"viewer"}]}`, 200},
+		{n, "PATCH", "/v1/users/zoe", `{"address":""}`, 410},
+	} {
+		_, code, _ := strings.Cut(n.do("POST", "/v1/invitations", `{"user":"zoe"}`).want(201).get("url").(string), "#")
+		change.by.do(change.method, change.path, change.body).want(200)
+		if got := n.as("").do("POST", "/v1/invitations/read", `{"code":"`+code+`"}`).status; got != change.status {
+			t.Errorf("after %s %s, the link gets %d, want %d", change.path, change.body, got, change.status)
+		}
+	}
+}

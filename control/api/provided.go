@@ -30,13 +30,14 @@ func (s *service) letIn(ctx context.Context, p *state.Provider, who *signin.Pers
 	for try := 0; ; try++ {
 		var u *state.User
 		var change *statepb.PutUser
-		if err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
 			if u, err = findProvided(r, p, who, account, title); err != nil {
 				return err
 			}
 			before := proto.CloneOf(u.User)
-			if len(p.GetRoles()) > 0 && !last {
-				u.Roles, err = rolesOf(r, p, who.Groups, u.GetRoles())
+			keepsRoles := last || who.GroupsLeftOut && len(u.GetRoles()) > 0
+			if len(p.GetRoles()) > 0 && !keepsRoles {
+				u.Roles, err = rolesOf(r, p, groupsOf(p, who), u.GetRoles())
 			}
 			if !slices.ContainsFunc(u.GetIdentities(), func(i *statepb.Identity) bool { return proto.Equal(i, account) }) {
 				u.Identities = append(u.Identities, account)
@@ -45,7 +46,12 @@ func (s *service) letIn(ctx context.Context, p *state.Provider, who *signin.Pers
 				change = &statepb.PutUser{User: u.User, Expected: feed.FromRevision(u.Revision), EndSessions: len(u.GetRoles()) == 0}
 			}
 			return err
-		}); err != nil {
+		})
+		var waits *waitsError
+		if errors.As(err, &waits) {
+			return nil, s.noteApplicant(ctx, waits)
+		}
+		if err != nil {
 			return nil, err
 		}
 		none := len(u.GetRoles()) == 0
@@ -64,13 +70,21 @@ func (s *service) letIn(ctx context.Context, p *state.Provider, who *signin.Pers
 			}
 		}
 		if none {
-			return nil, noRole(title, who.Groups)
+			return nil, noRole(title, who)
+		}
+		if who.GroupsLeftOut {
+			s.log(ctx).Warn("the provider does not list a user's groups because there are too many, so their roles stay as they are",
+				"provider", title, "user", u.GetId())
 		}
 		return u.User, nil
 	}
 }
 
-func noRole(title string, groups []string) error {
+func noRole(title string, who *signin.Person) error {
+	if who.GroupsLeftOut {
+		return problem(http.StatusForbidden, "you are in too many groups for "+title+" to list them, so you have no role here; ask an owner for one, or to have only this application's groups sent")
+	}
+	groups := who.Groups
 	if len(groups) == 0 {
 		return problem(http.StatusForbidden, title+" does not list any groups for you, so you have no role here; ask an owner for one")
 	}
@@ -87,84 +101,95 @@ func findProvided(r raftstore.Reader, p *state.Provider, who *signin.Person, acc
 	if err != nil || u != nil {
 		return u, err
 	}
-	address, _ := people.Address(who.Address) // without a valid one, they have none
-	verified := who.Verified != nil && *who.Verified || who.Verified == nil && p.GetTrusted()
-	if address != "" {
-		if u, err = state.FindUser(r, address); err != nil {
+	applicant := applicantOf(p, who, account)
+	if applicant.GetAddress() != "" {
+		if u, err = state.FindUser(r, applicant.GetAddress()); err != nil {
 			return nil, err
 		}
 	}
-	if u != nil && verified {
-		err := confirmed(r, u, http.StatusForbidden)
-		u.AddressConfirmed = true
-		return u, err
+	if u != nil {
+		return u, checkSameAddress(r, p, u, applicant, title)
 	}
-	switch {
-	case u != nil:
-		return nil, problem(http.StatusForbidden, "there is already an account with the address "+address+" here, and "+title+" does not confirm that it is yours; confirm it there, or sign in as before")
-	case len(p.GetRoles()) == 0:
+	if len(p.GetRoles()) == 0 {
 		return nil, problem(http.StatusForbidden, "no user here has the e-mail address that you use at "+title+"; ask an owner to invite you")
-	case !verified:
-		address = ""
 	}
-	left, err := state.HasLeft(r, account, address)
+	if u, err = newProvidedUser(r, applicant); err != nil {
+		return nil, err
+	}
+	if needsApproval(p.Provider) && !hasGroupWithRole(p, who) {
+		return nil, &waitsError{applicant, problem(http.StatusForbidden, "anybody can have an account at "+title+", so an owner has to approve yours; ask one, then sign in again")}
+	}
+	return u, nil
+}
+
+// applicantOf returns what is kept of somebody whose account is not known here.
+func applicantOf(p *state.Provider, who *signin.Person, account *statepb.Identity) *statepb.Applicant {
+	address, _ := people.Address(who.Address) // without a valid one, they have none
+	return &statepb.Applicant{
+		Name: state.ApplicantName(account), Provider: p.GetName(), Account: account, Person: nameFrom(who.Name, who.Address),
+		Address: address, AddressConfirmed: address != "" && who.OwnsAddress(p.GetTrusted()),
+	}
+}
+
+// checkSameAddress refuses to take somebody for the user who has their address unless that is certain. It never is
+// if the user has another account at the same issuer: addresses can be edited there, and are given out again. A
+// proxy knows people by nothing but their addresses.
+func checkSameAddress(r raftstore.Reader, p *state.Provider, u *state.User, applicant *statepb.Applicant, title string) error {
+	if !applicant.GetAddressConfirmed() {
+		return problem(http.StatusForbidden, "there is already an account with the address "+applicant.GetAddress()+" here, and "+title+" does not confirm that it is yours; confirm it there, or sign in as before")
+	}
+	if err := confirmed(r, u, http.StatusForbidden); err != nil {
+		return err
+	}
+	if p.GetIssuer() != "" && slices.ContainsFunc(u.GetIdentities(), sameProvider(applicant.GetAccount())) {
+		applicant.User = u.GetId()
+		return &waitsError{applicant, problem(http.StatusForbidden, "the user with your address signs in with another account at "+title+"; use that one, or ask an owner to approve this one")}
+	}
+	u.AddressConfirmed = true
+	return nil
+}
+
+func sameProvider(account *statepb.Identity) func(*statepb.Identity) bool {
+	return func(other *statepb.Identity) bool { return other.GetProvider() == account.GetProvider() }
+}
+
+// newProvidedUser returns a user without roles for somebody who has not been here before.
+func newProvidedUser(r raftstore.Reader, applicant *statepb.Applicant) (*state.User, error) {
+	u := &statepb.User{Id: newUserID()}
+	if applicant.GetAddressConfirmed() {
+		u.Address, u.AddressConfirmed = applicant.GetAddress(), true
+	}
+	left, err := state.HasLeft(r, applicant.GetAccount(), u.GetAddress())
 	if err != nil {
 		return nil, err
 	}
 	if left {
 		return nil, errLeft
 	}
-	u = &state.User{User: &statepb.User{Id: newUserID(), Address: address, AddressConfirmed: address != ""}}
-	u.Name, err = freeName(r, who.Name, who.Address)
-	return u, err
+	u.Name, err = freeName(r, applicant.GetPerson())
+	return &state.User{User: u}, err
 }
 
-// freeName returns a name for somebody new that nobody has: the first of some that can be one.
-func freeName(r raftstore.Reader, names ...string) (string, error) {
-	name := "user"
-	for _, text := range names {
+// nameFrom returns the first of some texts that can be a user's name, with room for a number after it.
+func nameFrom(texts ...string) string {
+	for _, text := range texts {
 		text, _, _ = strings.Cut(text, "@")
 		if characters := []rune(text); len(characters) > people.MaxName-5 {
 			text = string(characters[:people.MaxName-5])
 		}
 		if clean, err := people.Name(text); err == nil {
-			name = clean
-			break
+			return clean
 		}
 	}
+	return "user"
+}
+
+// freeName returns a name that nobody has, with a number if necessary.
+func freeName(r raftstore.Reader, name string) (string, error) {
 	for n, free := 2, name; ; n++ {
 		if other, err := state.FindUser(r, free); err != nil || other == nil {
 			return free, err
 		}
 		free = fmt.Sprint(name, " ", n)
 	}
-}
-
-// rolesOf returns the roles of somebody who had some: those that people gave them, and for other links those of
-// their groups. Of several groups, the widest role counts.
-func rolesOf(r raftstore.Reader, p *state.Provider, groups []string, had []*statepb.Role) (roles []*statepb.Role, err error) {
-	roles = slices.DeleteFunc(slices.Clone(had), (*statepb.Role).GetFromGroups)
-	given := len(roles)
-	for _, g := range p.GetRoles() {
-		role := proto.CloneOf(g.GetRole())
-		role.FromGroups = true
-		if g.GetGroup() != "" && !slices.Contains(groups, g.GetGroup()) {
-			continue
-		}
-		if role.GetSpace() != "" {
-			if space, err := state.GetSpace(r, role.GetSpace()); err != nil || space == nil {
-				continue // deleted
-			}
-		}
-		i := slices.IndexFunc(roles, func(o *statepb.Role) bool {
-			return o.GetDomain() == role.GetDomain() && o.GetSpace() == role.GetSpace()
-		})
-		switch {
-		case i < 0:
-			roles = append(roles, role)
-		case i >= given && people.Role(role.GetRole()).Wider(people.Role(roles[i].GetRole())):
-			roles[i] = role
-		}
-	}
-	return roles, nil
 }

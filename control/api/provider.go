@@ -2,8 +2,10 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"suodi/control/auth"
 	"suodi/control/catalog"
@@ -57,7 +59,7 @@ func (s *service) unseal(ctx context.Context, purpose string, sealed []byte) (st
 
 // GroupRole is the role of a provider's group.
 type GroupRole struct {
-	Group string `json:"group,omitempty" maxLength:"1000" doc:"The provider's name for the group; absent: everybody who signs in there."`
+	Group string `json:"group,omitempty" maxLength:"1000" doc:"The provider's name for the group, or *@example.com for everybody with a verified address at that domain; absent: everybody who signs in there, and at a provider that the public shares, once an owner has approved them."`
 	RoleFields
 }
 
@@ -79,8 +81,9 @@ type ProviderFields struct {
 type ProviderBody struct {
 	Name string `json:"name"`
 	ProviderFields
-	HasSecret bool   `json:"has_client_secret"`
-	Redirect  string `json:"redirect_url" doc:"Address that the provider sends people back to. Register it with the provider."`
+	HasSecret     bool   `json:"has_client_secret"`
+	Redirect      string `json:"redirect_url" doc:"Address that the provider sends people back to. Register it with the provider."`
+	NeedsApproval bool   `json:"needs_approval,omitempty" doc:"Anybody can have an account at this provider, so new people get the roles for everybody only once an owner approves them; see GET /v1/applicants."`
 	Changed
 }
 
@@ -96,6 +99,7 @@ type listProvidersOutput struct {
 }
 
 func (s *service) providerSettings(to *operations) {
+	s.applicants(to)
 	register(to, operation("list-providers", http.MethodGet, "/v1/providers", "List the providers for single sign-on", "providers"), func(ctx context.Context, _ *struct{}) (*listProvidersOutput, error) {
 		return listAll(s, state.Providers, showProvider(ctx), func(out *listProvidersOutput) *[]ProviderBody { return &out.Body.Providers })(ctx, nil)
 	})
@@ -118,6 +122,7 @@ func showProvider(ctx context.Context) show[state.Provider, ProviderBody] {
 		body := ProviderBody{Name: p.GetName(), HasSecret: len(p.GetSecret()) > 0, Redirect: redirectOf(origin, p.GetName()), Changed: changed(view.Actors, p, p.Revision), ProviderFields: ProviderFields{
 			Title: p.GetTitle(), Issuer: p.GetIssuer(), ClientID: p.GetClient(), Scopes: p.GetScopes(), Groups: p.GetGroups(), Trusted: p.GetTrusted(), Only: p.GetOnly(), Header: p.GetHeader(), Networks: p.GetNetworks(),
 		}}
+		body.NeedsApproval = needsApproval(p.Provider)
 		for _, g := range p.GetRoles() {
 			body.Roles = append(body.Roles, GroupRole{g.GetGroup(), showRole(g.GetRole())})
 		}
@@ -170,6 +175,11 @@ func (s *service) putProvider(ctx context.Context, in *putInput[putProviderInput
 func (s *service) checkProvider(f *putProviderInputBody, p *statepb.Provider) error {
 	wrong := func(field, value, message string) error {
 		return fieldProblem(http.StatusUnprocessableEntity, field, value, message)
+	}
+	for i, g := range f.Roles {
+		if strings.HasPrefix(g.Group, domainGroup) && domainOf(g.Group) == "" {
+			return wrong(fmt.Sprintf("roles[%d].group", i), g.Group, "is not a domain of e-mail addresses; write it like *@example.com")
+		}
 	}
 	if (f.Issuer == "") == (f.Header == "") {
 		return wrong("issuer", f.Issuer, "or header must be specified, but not both")

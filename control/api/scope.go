@@ -250,6 +250,10 @@ var scopeOf = map[string]need{
 	"put-provider":    administer,
 	"delete-provider": administer,
 
+	"list-applicants":   administer,
+	"approve-applicant": administer,
+	"delete-applicant":  administer,
+
 	"create-session":    anyToken.withoutToken(),
 	"list-sign-in-ways": anyToken.withoutToken(),
 	"end-sessions":      anyToken,

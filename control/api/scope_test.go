@@ -259,6 +259,9 @@ var rights = map[string]right{
 	"get-provider":      {"admin", "no"},
 	"put-provider":      {"admin", "no"},
 	"delete-provider":   {"admin", "no"},
+	"list-applicants":   {"admin", "no"},
+	"approve-applicant": {"admin", "no"},
+	"delete-applicant":  {"admin", "no"},
 	"list-sign-in-ways": {"", "self"},
 
 	"list-passkeys":          {"", "self"},

@@ -24,6 +24,23 @@ func (c *Client) AcceptInvitation(ctx context.Context, r AcceptInvitationRequest
 	return fetch[Session](ctx, c, Call{Method: http.MethodPost, Path: "/v1/invitations/accept", Body: r.Body, NoKey: true})
 }
 
+// ApproveApplicantRequest holds the parameters of ApproveApplicant.
+type ApproveApplicantRequest struct {
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	// The applicant's id.
+	ID     string
+	Change Change
+}
+
+// ApproveApplicant is POST /v1/applicants/{id}/approve: let in somebody who waits for
+// approval. A new user gets the roles that the provider's settings give to everybody,
+// and can then sign in.
+func (c *Client) ApproveApplicant(ctx context.Context, r ApproveApplicantRequest) (*User, *Response, error) {
+	return fetch[User](ctx, c, Call{Method: http.MethodPost, Path: "/v1/applicants/" + url.PathEscape(r.ID) + "/approve", Change: r.Change})
+}
+
 // BackUpCluster is GET /v1/cluster/backup: back up all cluster data. A consistent copy
 // of all data, including secrets, with checksums. `suodi cluster restore` creates a
 // cluster from it.
@@ -384,6 +401,22 @@ type DecodeQRRequest struct {
 // DecodeQR is POST /v1/qr/decode: read the QR codes in a picture.
 func (c *Client) DecodeQR(ctx context.Context, r DecodeQRRequest) (*DecodeQRResult, *Response, error) {
 	return fetch[DecodeQRResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/qr/decode", Body: r.Body, Safe: true})
+}
+
+// DeleteApplicantRequest holds the parameters of DeleteApplicant.
+type DeleteApplicantRequest struct {
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	// The applicant's id.
+	ID     string
+	Change Change
+}
+
+// DeleteApplicant is DELETE /v1/applicants/{id}: take somebody off the list of those
+// who wait.
+func (c *Client) DeleteApplicant(ctx context.Context, r DeleteApplicantRequest) (*Response, error) {
+	return c.Do(ctx, Call{Method: http.MethodDelete, Path: "/v1/applicants/" + url.PathEscape(r.ID), Change: r.Change}, nil)
 }
 
 // DeleteBlocklistRequest holds the parameters of DeleteBlocklist.
@@ -1968,6 +2001,12 @@ type LinkQRRequest struct {
 // LinkQR is GET /v1/links/{domain}/{slug}/qr: create a link's QR code.
 func (c *Client) LinkQR(ctx context.Context, r LinkQRRequest) (body io.ReadCloser, size int64, response *Response, err error) {
 	return c.Open(ctx, Call{Method: http.MethodGet, Path: "/v1/links/" + url.PathEscape(string(r.Domain)) + "/" + url.PathEscape(string(r.Slug)) + "/qr", Query: query(r), Accept: "*/*"})
+}
+
+// ListApplicants is GET /v1/applicants: list who has signed in at a provider and waits
+// for approval.
+func (c *Client) ListApplicants(ctx context.Context) (*ListApplicantsResult, *Response, error) {
+	return fetch[ListApplicantsResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/applicants"})
 }
 
 // ListAuditRequest holds the parameters of ListAudit.

@@ -70,6 +70,25 @@ type Affected struct {
 	Who string `json:"who"`
 }
 
+type Applicant struct {
+	// Their e-mail address there.
+	Address string `json:"address,omitempty"`
+	// Whether the provider confirms that the address is theirs.
+	AddressConfirmed bool `json:"address_confirmed"`
+	// When they first signed in.
+	CreatedAt time.Time `json:"created_at"`
+	ID        string    `json:"id"`
+	// What they call themselves there; anybody can choose any name.
+	Name string `json:"name"`
+	// Name of the provider at which they have signed in.
+	Provider string `json:"provider"`
+	// Id of the user who has this address and another account at the provider. If approved,
+	// they become that user, in place of the other account. Absent: they become a new user.
+	User string `json:"user,omitempty"`
+	// Name of that user.
+	UserName string `json:"user_name,omitempty"`
+}
+
 type AuditEntity struct {
 	// Requested action, such as create-link.
 	Action string `json:"action"`
@@ -1617,7 +1636,9 @@ type GroupRole struct {
 	// Whether a user has this role because of their groups at a provider, and may lose it
 	// when they sign in there again.
 	FromGroups bool `json:"from_groups,omitempty"`
-	// The provider's name for the group; absent: everybody who signs in there.
+	// The provider's name for the group, or *@example.com for everybody with a verified
+	// address at that domain; absent: everybody who signs in there, and at a provider that
+	// the public shares, once an owner has approved them.
 	Group string `json:"group,omitempty"`
 	// owner: everything, including people; editor: changes all links; member: changes their
 	// own links and those of their spaces; viewer: sees links and figures; creator: only
@@ -2309,6 +2330,11 @@ type List struct {
 	URL string `json:"url,omitempty"`
 	// Filters that use it in a version that is active, staged or running as a canary.
 	UsedBy []string `json:"used_by"`
+}
+
+type ListApplicantsResult struct {
+	// The oldest first. Only the newest 100 are kept.
+	Applicants []Applicant `json:"applicants"`
 }
 
 type ListAuditResult struct {
@@ -3377,6 +3403,9 @@ type Provider struct {
 	// a proxy signs people in and identifies them in a request header.
 	Issuer string `json:"issuer,omitempty"`
 	Name   string `json:"name"`
+	// Anybody can have an account at this provider, so new people get the roles for
+	// everybody only once an owner approves them; see GET /v1/applicants.
+	NeedsApproval bool `json:"needs_approval,omitempty"`
 	// Networks that the proxy connects from, such as 10.1.2.3/32. The header is ignored in
 	// requests from elsewhere.
 	Networks []string `json:"networks,omitempty"`

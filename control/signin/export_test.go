@@ -5,3 +5,6 @@ func (p *Passwords) Hold() (release func()) {
 	p.running <- struct{}{}
 	return func() { <-p.running }
 }
+
+// PersonOf reads what a provider says of somebody.
+var PersonOf = personOf

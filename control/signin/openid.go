@@ -90,7 +90,9 @@ type Person struct {
 	Subject       string // never changes, and is nobody else's there
 	Name, Address string
 	Verified      *bool // whether the address is theirs; nil: it does not say
+	Managed       bool  // a company manages the account, as Google says with hd
 	Groups        []string
+	GroupsLeftOut bool // they have groups, but too many for the provider to list
 }
 
 // Providers speaks to providers of OpenID Connect. It is safe for concurrent use.
@@ -207,16 +209,32 @@ func (p *Providers) Person(ctx context.Context, o *OpenID, a Attempt, code, grou
 	return personOf(id.Subject, all, groups), nil
 }
 
+// addressVerified returns whether the provider has verified the address; nil: it does not say. Entra says so in
+// xms_edov. If the two claims disagree, the address is not verified.
+func addressVerified(claims map[string]any) (verified *bool) {
+	for _, name := range []string{"email_verified", "xms_edov"} {
+		said, found := claims[name]
+		if !found {
+			continue
+		}
+		yes, _ := strconv.ParseBool(fmt.Sprint(said)) // Some providers send it as a text.
+		if !yes {
+			return new(false)
+		}
+		verified = new(true)
+	}
+	return verified
+}
+
 func personOf(subject string, claims map[string]any, groups string) *Person {
 	text := func(name string) string {
 		s, _ := claims[name].(string)
 		return s
 	}
 	who := &Person{Subject: subject, Name: cmp.Or(text("name"), text("preferred_username")), Address: text("email")}
-	if said, ok := claims["email_verified"]; ok {
-		yes := said == true || said == "true"
-		who.Verified = &yes
-	}
+	who.Verified, who.Managed = addressVerified(claims), text("hd") != ""
+	elsewhere, _ := claims["_claim_names"].(map[string]any) // OpenID Connect Core 1.0, section 5.6.2
+	who.GroupsLeftOut = elsewhere[groups] != nil && claims[groups] == nil
 	// A claim may have dots in its name, too, as URLs do.
 	value, found := claims[groups]
 	for at := any(claims); !found && groups != ""; {

@@ -76,6 +76,9 @@ const (
 	ClickRowsVersion = 7 // clicks are stored one by one, too, until they are in files
 	eventLogVersion  = 7 // all events are logged; webhooks get those of several links at once, or several in a request
 
+	applicantVersion = 8 // people who have signed in at a provider may wait for an owner's approval
+	resetLinkVersion = 8 // links to reset a password end when the password or the address changes
+
 	PlacesVersion = 8 // campaigns and partners belong to a place, and what acts later has an author
 )
 

@@ -26,6 +26,7 @@ const (
 	tableSession    = 's' // sessions by the hash of their token
 	tableSessionOf  = 'S' // hashes of sessions by whose they are
 	tableProvider   = 'r' // providers for single sign-on by name
+	tableApplicant  = 'A' // who waits for an owner's approval, by ApplicantName
 	tableIdentity   = 'x' // ids by account with a provider
 	tableLeft       = 'l' // who has left, see leftKeys
 	tableMail       = 'm' // the server that mail is sent through
@@ -290,6 +291,9 @@ func (a *applier) writeUser(u, was *statepb.User) error {
 	}
 	if was == nil || was.GetName() != u.GetName() {
 		a.nameActor(u.GetId(), u.GetName())
+	}
+	if err := errors.Join(a.endApplications(u, was), a.endResetLinks(u, was)); err != nil {
+		return err
 	}
 	a.cache.token = nil
 	return a.set(userKey(u.GetId()), u)

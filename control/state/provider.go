@@ -17,6 +17,7 @@ var providers = &kind[statepb.Provider, *statepb.Provider]{
 	key:    func(name string) []byte { return peopleKey(tableProvider, []byte(name)) },
 	stamp:  func(p *statepb.Provider) stamped { return stamped{&p.CreatedAt, &p.UpdatedAt, &p.UpdatedBy} },
 	stored: (*applier).endUnprovided,
+	gone:   (*applier).endApplicationsAt,
 }
 
 // unprovided reports whether somebody signed in with a password or a passkey: sessions through providers end

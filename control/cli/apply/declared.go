@@ -43,7 +43,7 @@ var kinds = []kind{
 	filterKind,
 	{"domain", "domains", "name", []string{"name", "revision"}, "put-domain", false},
 	{"template", "templates", "name", []string{"name", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-template", false},
-	{"provider", "providers", "name", []string{"name", "has_client_secret", "redirect_url", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-provider", true},
+	{"provider", "providers", "name", []string{"name", "has_client_secret", "needs_approval", "redirect_url", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-provider", true},
 	{"user", "users", "address", []string{"id", "initials", "address", "address_confirmed", "role", "has_password", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-user", true},
 	{"link", "links", "slug", nil, "create-link", false},
 	blocklistKind,

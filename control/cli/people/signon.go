@@ -51,7 +51,7 @@ func ProviderCommand(c *command.Line) *cobra.Command {
 	set := &cobra.Command{
 		Use: "set NAME", Short: "Add a provider, or change the settings given as flags", Args: usage.Args("the provider's name"), ValidArgsFunction: cobra.NoFileCompletions,
 		Example: `  suodi provider set company --issuer https://login.example.com/realms/company --client suodi --secret "$SECRET" \
-    --groups groups --role marketing=editor --role '*=viewer'
+    --groups groups --role marketing=editor --role '*@example.com=viewer'
   suodi provider set gate --header X-Forwarded-Email --network 10.1.2.3/32`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			extra := map[string]any{}
@@ -60,7 +60,7 @@ func ProviderCommand(c *command.Line) *cobra.Command {
 				for _, text := range roles {
 					group, role, found := strings.Cut(text, "=")
 					if !found {
-						return usage.Wrong(cmd, "--role %s: write it like marketing=editor, or *=viewer for everybody", text)
+						return usage.Wrong(cmd, "--role %s: write it like marketing=editor, or *@example.com=viewer for everybody with such an address", text)
 					}
 					role, space, _ := strings.Cut(role, "@")
 					one := map[string]string{"role": role}
@@ -79,9 +79,13 @@ func ProviderCommand(c *command.Line) *cobra.Command {
 					extra[map[string]string{"network": "networks", "only": "only", "trust-addresses": "trust_addresses"}[flag]] = value
 				}
 			}
-			return settings(cmd, c, "/v1/providers/"+url.PathEscape(args[0]), map[string]string{
+			err := settings(cmd, c, "/v1/providers/"+url.PathEscape(args[0]), map[string]string{
 				"title": "title", "issuer": "issuer", "client": "client_id", "secret": "client_secret", "groups": "groups", "header": "header",
 			}, extra)
+			if err != nil || c.JSON {
+				return err
+			}
+			return sayApproval(cmd, c, args[0])
 		},
 	}
 	flags := set.Flags()
@@ -90,7 +94,7 @@ func ProviderCommand(c *command.Line) *cobra.Command {
 	flags.String("client", "", "client `id` from the provider")
 	flags.String("secret", "", "client `secret` from the provider")
 	flags.String("groups", "", "`claim`, or proxy header, that contains the user's groups")
-	flags.StringArrayVar(&roles, "role", nil, "role for a group, as `GROUP=ROLE`, or GROUP=ROLE@SPACE for one space; * means everybody; can be repeated. Give all roles at once, as they replace the old ones")
+	flags.StringArrayVar(&roles, "role", nil, "role for a group, as `GROUP=ROLE`, or GROUP=ROLE@SPACE for one space; *@DOMAIN means everybody with an address there, and * everybody; can be repeated. Give all roles at once, as they replace the old ones")
 	flags.String("header", "", "`header` in which a proxy sends the e-mail address")
 	flags.StringSliceVar(&networks, "network", nil, "`networks` that the proxy connects from")
 	flags.BoolVar(&only, "only", false, "turn off passwords and passkeys; you can still sign in with the admin token")
@@ -99,8 +103,17 @@ func ProviderCommand(c *command.Line) *cobra.Command {
 		usage.Complete(set, name, cobra.NoFileCompletions)
 	}
 	cmd.AddCommand(providers.List(c, "List the providers", func(p *client.Provider) []string { return []string{p.Name, p.Issuer + p.Header, p.RedirectURL} }, "NAME", "ISSUER OR HEADER", "REDIRECT URL"),
-		set, providers.Delete(c, "Delete a provider, but keep its users"))
+		set, providers.Delete(c, "Delete a provider, but keep its users"), applicantCommand(c))
 	return cmd
+}
+
+// sayApproval says so if a provider's role for everybody does not let everybody in.
+func sayApproval(cmd *cobra.Command, c *command.Line, name string) error {
+	p, _, err := command.Ask(cmd.Context(), c, (*client.Client).GetProvider, client.GetProviderRequest{Name: name})
+	if err == nil && p.NeedsApproval {
+		c.Say("anybody can have an account at %s, so new people wait until you approve them with `suodi provider applicant`; to let colleagues in at once, write --role '*@example.com=viewer' with your domain", p.Issuer)
+	}
+	return err
 }
 
 // MailCommand returns the command mail.

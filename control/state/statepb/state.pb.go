@@ -705,6 +705,8 @@ type Operation struct {
 	//	*Operation_RenewLiveSecret
 	//	*Operation_PutWeekPicture
 	//	*Operation_PutGroupMembers
+	//	*Operation_PutApplicant
+	//	*Operation_DeleteApplicant
 	//	*Operation_PutAcme
 	//	*Operation_PutAcmeAccount
 	//	*Operation_PutCertificate
@@ -1361,6 +1363,24 @@ func (x *Operation) GetPutGroupMembers() *PutGroupMembers {
 	return nil
 }
 
+func (x *Operation) GetPutApplicant() *PutApplicant {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_PutApplicant); ok {
+			return x.PutApplicant
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetDeleteApplicant() *DeleteApplicant {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_DeleteApplicant); ok {
+			return x.DeleteApplicant
+		}
+	}
+	return nil
+}
+
 func (x *Operation) GetPutAcme() *PutAcme {
 	if x != nil {
 		if x, ok := x.Operation.(*Operation_PutAcme); ok {
@@ -1963,6 +1983,14 @@ type Operation_PutGroupMembers struct {
 	PutGroupMembers *PutGroupMembers `protobuf:"bytes,143,opt,name=put_group_members,json=putGroupMembers,proto3,oneof"`
 }
 
+type Operation_PutApplicant struct {
+	PutApplicant *PutApplicant `protobuf:"bytes,160,opt,name=put_applicant,json=putApplicant,proto3,oneof"`
+}
+
+type Operation_DeleteApplicant struct {
+	DeleteApplicant *DeleteApplicant `protobuf:"bytes,161,opt,name=delete_applicant,json=deleteApplicant,proto3,oneof"`
+}
+
 type Operation_PutAcme struct {
 	PutAcme *PutAcme `protobuf:"bytes,180,opt,name=put_acme,json=putAcme,proto3,oneof"`
 }
@@ -2242,6 +2270,10 @@ func (*Operation_RenewLiveSecret) isOperation_Operation() {}
 func (*Operation_PutWeekPicture) isOperation_Operation() {}
 
 func (*Operation_PutGroupMembers) isOperation_Operation() {}
+
+func (*Operation_PutApplicant) isOperation_Operation() {}
+
+func (*Operation_DeleteApplicant) isOperation_Operation() {}
 
 func (*Operation_PutAcme) isOperation_Operation() {}
 
@@ -6964,6 +6996,219 @@ func (x *DeleteProvider) GetExpected() *feedpb.Revision {
 	return nil
 }
 
+type PutApplicant struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Applicant     *Applicant             `protobuf:"bytes,1,opt,name=applicant,proto3" json:"applicant,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutApplicant) Reset() {
+	*x = PutApplicant{}
+	mi := &file_state_statepb_state_proto_msgTypes[81]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutApplicant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutApplicant) ProtoMessage() {}
+
+func (x *PutApplicant) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[81]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutApplicant.ProtoReflect.Descriptor instead.
+func (*PutApplicant) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{81}
+}
+
+func (x *PutApplicant) GetApplicant() *Applicant {
+	if x != nil {
+		return x.Applicant
+	}
+	return nil
+}
+
+type DeleteApplicant struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Expected      *feedpb.Revision       `protobuf:"bytes,2,opt,name=expected,proto3" json:"expected,omitempty"` // absent: any
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteApplicant) Reset() {
+	*x = DeleteApplicant{}
+	mi := &file_state_statepb_state_proto_msgTypes[82]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteApplicant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteApplicant) ProtoMessage() {}
+
+func (x *DeleteApplicant) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[82]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteApplicant.ProtoReflect.Descriptor instead.
+func (*DeleteApplicant) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{82}
+}
+
+func (x *DeleteApplicant) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *DeleteApplicant) GetExpected() *feedpb.Revision {
+	if x != nil {
+		return x.Expected
+	}
+	return nil
+}
+
+// Applicant has signed in at a provider, and waits for an owner's approval.
+type Applicant struct {
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Name             string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`         // derived from the account
+	Provider         string                 `protobuf:"bytes,2,opt,name=provider,proto3" json:"provider,omitempty"` // its name
+	Account          *Identity              `protobuf:"bytes,3,opt,name=account,proto3" json:"account,omitempty"`
+	Person           string                 `protobuf:"bytes,4,opt,name=person,proto3" json:"person,omitempty"`                                              // what they call themselves
+	Address          string                 `protobuf:"bytes,5,opt,name=address,proto3" json:"address,omitempty"`                                            // for e-mail, normalized; empty: none
+	AddressConfirmed bool                   `protobuf:"varint,6,opt,name=address_confirmed,json=addressConfirmed,proto3" json:"address_confirmed,omitempty"` // by the provider
+	User             string                 `protobuf:"bytes,7,opt,name=user,proto3" json:"user,omitempty"`                                                  // id of the user with that address, whom they would become; empty: a new one
+	CreatedAt        int64                  `protobuf:"varint,8,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`                      // Unix nanoseconds, cluster time
+	UpdatedAt        int64                  `protobuf:"varint,9,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
+	UpdatedBy        string                 `protobuf:"bytes,10,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *Applicant) Reset() {
+	*x = Applicant{}
+	mi := &file_state_statepb_state_proto_msgTypes[83]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Applicant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Applicant) ProtoMessage() {}
+
+func (x *Applicant) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[83]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Applicant.ProtoReflect.Descriptor instead.
+func (*Applicant) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{83}
+}
+
+func (x *Applicant) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Applicant) GetProvider() string {
+	if x != nil {
+		return x.Provider
+	}
+	return ""
+}
+
+func (x *Applicant) GetAccount() *Identity {
+	if x != nil {
+		return x.Account
+	}
+	return nil
+}
+
+func (x *Applicant) GetPerson() string {
+	if x != nil {
+		return x.Person
+	}
+	return ""
+}
+
+func (x *Applicant) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *Applicant) GetAddressConfirmed() bool {
+	if x != nil {
+		return x.AddressConfirmed
+	}
+	return false
+}
+
+func (x *Applicant) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Applicant) GetCreatedAt() int64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *Applicant) GetUpdatedAt() int64 {
+	if x != nil {
+		return x.UpdatedAt
+	}
+	return 0
+}
+
+func (x *Applicant) GetUpdatedBy() string {
+	if x != nil {
+		return x.UpdatedBy
+	}
+	return ""
+}
+
 type PutMail struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Mail          *Mail                  `protobuf:"bytes,1,opt,name=mail,proto3" json:"mail,omitempty"`
@@ -6975,7 +7220,7 @@ type PutMail struct {
 
 func (x *PutMail) Reset() {
 	*x = PutMail{}
-	mi := &file_state_statepb_state_proto_msgTypes[81]
+	mi := &file_state_statepb_state_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6987,7 +7232,7 @@ func (x *PutMail) String() string {
 func (*PutMail) ProtoMessage() {}
 
 func (x *PutMail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[81]
+	mi := &file_state_statepb_state_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7000,7 +7245,7 @@ func (x *PutMail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutMail.ProtoReflect.Descriptor instead.
 func (*PutMail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{81}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *PutMail) GetMail() *Mail {
@@ -7035,7 +7280,7 @@ type PutDomainFile struct {
 
 func (x *PutDomainFile) Reset() {
 	*x = PutDomainFile{}
-	mi := &file_state_statepb_state_proto_msgTypes[82]
+	mi := &file_state_statepb_state_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7047,7 +7292,7 @@ func (x *PutDomainFile) String() string {
 func (*PutDomainFile) ProtoMessage() {}
 
 func (x *PutDomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[82]
+	mi := &file_state_statepb_state_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7060,7 +7305,7 @@ func (x *PutDomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutDomainFile.ProtoReflect.Descriptor instead.
 func (*PutDomainFile) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{82}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *PutDomainFile) GetDomain() string {
@@ -7087,7 +7332,7 @@ type DeleteDomainFile struct {
 
 func (x *DeleteDomainFile) Reset() {
 	*x = DeleteDomainFile{}
-	mi := &file_state_statepb_state_proto_msgTypes[83]
+	mi := &file_state_statepb_state_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7099,7 +7344,7 @@ func (x *DeleteDomainFile) String() string {
 func (*DeleteDomainFile) ProtoMessage() {}
 
 func (x *DeleteDomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[83]
+	mi := &file_state_statepb_state_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7112,7 +7357,7 @@ func (x *DeleteDomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteDomainFile.ProtoReflect.Descriptor instead.
 func (*DeleteDomainFile) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{83}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *DeleteDomainFile) GetDomain() string {
@@ -7140,7 +7385,7 @@ type RotateToken struct {
 
 func (x *RotateToken) Reset() {
 	*x = RotateToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[84]
+	mi := &file_state_statepb_state_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7152,7 +7397,7 @@ func (x *RotateToken) String() string {
 func (*RotateToken) ProtoMessage() {}
 
 func (x *RotateToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[84]
+	mi := &file_state_statepb_state_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7165,7 +7410,7 @@ func (x *RotateToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateToken.ProtoReflect.Descriptor instead.
 func (*RotateToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{84}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RotateToken) GetId() string {
@@ -7192,7 +7437,7 @@ type TouchTokens struct {
 
 func (x *TouchTokens) Reset() {
 	*x = TouchTokens{}
-	mi := &file_state_statepb_state_proto_msgTypes[85]
+	mi := &file_state_statepb_state_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7204,7 +7449,7 @@ func (x *TouchTokens) String() string {
 func (*TouchTokens) ProtoMessage() {}
 
 func (x *TouchTokens) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[85]
+	mi := &file_state_statepb_state_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7217,7 +7462,7 @@ func (x *TouchTokens) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TouchTokens.ProtoReflect.Descriptor instead.
 func (*TouchTokens) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{85}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *TouchTokens) GetUses() []*TokenUse {
@@ -7237,7 +7482,7 @@ type TokenUse struct {
 
 func (x *TokenUse) Reset() {
 	*x = TokenUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[86]
+	mi := &file_state_statepb_state_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7249,7 +7494,7 @@ func (x *TokenUse) String() string {
 func (*TokenUse) ProtoMessage() {}
 
 func (x *TokenUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[86]
+	mi := &file_state_statepb_state_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7262,7 +7507,7 @@ func (x *TokenUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenUse.ProtoReflect.Descriptor instead.
 func (*TokenUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{86}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *TokenUse) GetHash() []byte {
@@ -7292,7 +7537,7 @@ type NoteRefused struct {
 
 func (x *NoteRefused) Reset() {
 	*x = NoteRefused{}
-	mi := &file_state_statepb_state_proto_msgTypes[87]
+	mi := &file_state_statepb_state_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7304,7 +7549,7 @@ func (x *NoteRefused) String() string {
 func (*NoteRefused) ProtoMessage() {}
 
 func (x *NoteRefused) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[87]
+	mi := &file_state_statepb_state_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7317,7 +7562,7 @@ func (x *NoteRefused) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteRefused.ProtoReflect.Descriptor instead.
 func (*NoteRefused) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{87}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *NoteRefused) GetRefused() []*AuditEntity {
@@ -7352,7 +7597,7 @@ type KeepAudit struct {
 
 func (x *KeepAudit) Reset() {
 	*x = KeepAudit{}
-	mi := &file_state_statepb_state_proto_msgTypes[88]
+	mi := &file_state_statepb_state_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7364,7 +7609,7 @@ func (x *KeepAudit) String() string {
 func (*KeepAudit) ProtoMessage() {}
 
 func (x *KeepAudit) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[88]
+	mi := &file_state_statepb_state_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7377,7 +7622,7 @@ func (x *KeepAudit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepAudit.ProtoReflect.Descriptor instead.
 func (*KeepAudit) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{88}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *KeepAudit) GetRecords() uint64 {
@@ -7410,7 +7655,7 @@ type BeginImport struct {
 
 func (x *BeginImport) Reset() {
 	*x = BeginImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[89]
+	mi := &file_state_statepb_state_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7422,7 +7667,7 @@ func (x *BeginImport) String() string {
 func (*BeginImport) ProtoMessage() {}
 
 func (x *BeginImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[89]
+	mi := &file_state_statepb_state_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7435,7 +7680,7 @@ func (x *BeginImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginImport.ProtoReflect.Descriptor instead.
 func (*BeginImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{89}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *BeginImport) GetId() string {
@@ -7508,7 +7753,7 @@ type ImportLinks struct {
 
 func (x *ImportLinks) Reset() {
 	*x = ImportLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[90]
+	mi := &file_state_statepb_state_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7520,7 +7765,7 @@ func (x *ImportLinks) String() string {
 func (*ImportLinks) ProtoMessage() {}
 
 func (x *ImportLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[90]
+	mi := &file_state_statepb_state_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7533,7 +7778,7 @@ func (x *ImportLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportLinks.ProtoReflect.Descriptor instead.
 func (*ImportLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{90}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ImportLinks) GetId() string {
@@ -7607,7 +7852,7 @@ type ImportedLink struct {
 
 func (x *ImportedLink) Reset() {
 	*x = ImportedLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[91]
+	mi := &file_state_statepb_state_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7619,7 +7864,7 @@ func (x *ImportedLink) String() string {
 func (*ImportedLink) ProtoMessage() {}
 
 func (x *ImportedLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[91]
+	mi := &file_state_statepb_state_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7632,7 +7877,7 @@ func (x *ImportedLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedLink.ProtoReflect.Descriptor instead.
 func (*ImportedLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{91}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ImportedLink) GetRow() uint64 {
@@ -7670,7 +7915,7 @@ type RowNote struct {
 
 func (x *RowNote) Reset() {
 	*x = RowNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[92]
+	mi := &file_state_statepb_state_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7682,7 +7927,7 @@ func (x *RowNote) String() string {
 func (*RowNote) ProtoMessage() {}
 
 func (x *RowNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[92]
+	mi := &file_state_statepb_state_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7695,7 +7940,7 @@ func (x *RowNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowNote.ProtoReflect.Descriptor instead.
 func (*RowNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{92}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RowNote) GetRow() uint64 {
@@ -7745,7 +7990,7 @@ type EndImport struct {
 
 func (x *EndImport) Reset() {
 	*x = EndImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[93]
+	mi := &file_state_statepb_state_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7757,7 +8002,7 @@ func (x *EndImport) String() string {
 func (*EndImport) ProtoMessage() {}
 
 func (x *EndImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[93]
+	mi := &file_state_statepb_state_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7770,7 +8015,7 @@ func (x *EndImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndImport.ProtoReflect.Descriptor instead.
 func (*EndImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{93}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *EndImport) GetId() string {
@@ -7807,7 +8052,7 @@ type ChangeOwnership struct {
 
 func (x *ChangeOwnership) Reset() {
 	*x = ChangeOwnership{}
-	mi := &file_state_statepb_state_proto_msgTypes[94]
+	mi := &file_state_statepb_state_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7819,7 +8064,7 @@ func (x *ChangeOwnership) String() string {
 func (*ChangeOwnership) ProtoMessage() {}
 
 func (x *ChangeOwnership) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[94]
+	mi := &file_state_statepb_state_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7832,7 +8077,7 @@ func (x *ChangeOwnership) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeOwnership.ProtoReflect.Descriptor instead.
 func (*ChangeOwnership) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{94}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ChangeOwnership) GetOwner() string {
@@ -7866,7 +8111,7 @@ type NoteHealth struct {
 
 func (x *NoteHealth) Reset() {
 	*x = NoteHealth{}
-	mi := &file_state_statepb_state_proto_msgTypes[95]
+	mi := &file_state_statepb_state_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7878,7 +8123,7 @@ func (x *NoteHealth) String() string {
 func (*NoteHealth) ProtoMessage() {}
 
 func (x *NoteHealth) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[95]
+	mi := &file_state_statepb_state_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7891,7 +8136,7 @@ func (x *NoteHealth) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteHealth.ProtoReflect.Descriptor instead.
 func (*NoteHealth) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{95}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *NoteHealth) GetCheckups() []*Checkup {
@@ -7913,7 +8158,7 @@ type Checkup struct {
 
 func (x *Checkup) Reset() {
 	*x = Checkup{}
-	mi := &file_state_statepb_state_proto_msgTypes[96]
+	mi := &file_state_statepb_state_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7925,7 +8170,7 @@ func (x *Checkup) String() string {
 func (*Checkup) ProtoMessage() {}
 
 func (x *Checkup) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[96]
+	mi := &file_state_statepb_state_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7938,7 +8183,7 @@ func (x *Checkup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkup.ProtoReflect.Descriptor instead.
 func (*Checkup) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{96}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Checkup) GetKey() []byte {
@@ -7974,7 +8219,7 @@ type Health struct {
 
 func (x *Health) Reset() {
 	*x = Health{}
-	mi := &file_state_statepb_state_proto_msgTypes[97]
+	mi := &file_state_statepb_state_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7986,7 +8231,7 @@ func (x *Health) String() string {
 func (*Health) ProtoMessage() {}
 
 func (x *Health) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[97]
+	mi := &file_state_statepb_state_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7999,7 +8244,7 @@ func (x *Health) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Health.ProtoReflect.Descriptor instead.
 func (*Health) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{97}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Health) GetFailures() uint32 {
@@ -8035,7 +8280,7 @@ type LeaseVisits struct {
 
 func (x *LeaseVisits) Reset() {
 	*x = LeaseVisits{}
-	mi := &file_state_statepb_state_proto_msgTypes[98]
+	mi := &file_state_statepb_state_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8047,7 +8292,7 @@ func (x *LeaseVisits) String() string {
 func (*LeaseVisits) ProtoMessage() {}
 
 func (x *LeaseVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[98]
+	mi := &file_state_statepb_state_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8060,7 +8305,7 @@ func (x *LeaseVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseVisits.ProtoReflect.Descriptor instead.
 func (*LeaseVisits) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{98}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *LeaseVisits) GetEdge() string {
@@ -8095,7 +8340,7 @@ type ReturnVisits struct {
 
 func (x *ReturnVisits) Reset() {
 	*x = ReturnVisits{}
-	mi := &file_state_statepb_state_proto_msgTypes[99]
+	mi := &file_state_statepb_state_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8107,7 +8352,7 @@ func (x *ReturnVisits) String() string {
 func (*ReturnVisits) ProtoMessage() {}
 
 func (x *ReturnVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[99]
+	mi := &file_state_statepb_state_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8120,7 +8365,7 @@ func (x *ReturnVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnVisits.ProtoReflect.Descriptor instead.
 func (*ReturnVisits) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{99}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ReturnVisits) GetEdge() string {
@@ -8154,7 +8399,7 @@ type VisitCounter struct {
 
 func (x *VisitCounter) Reset() {
 	*x = VisitCounter{}
-	mi := &file_state_statepb_state_proto_msgTypes[100]
+	mi := &file_state_statepb_state_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8166,7 +8411,7 @@ func (x *VisitCounter) String() string {
 func (*VisitCounter) ProtoMessage() {}
 
 func (x *VisitCounter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[100]
+	mi := &file_state_statepb_state_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8179,7 +8424,7 @@ func (x *VisitCounter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitCounter.ProtoReflect.Descriptor instead.
 func (*VisitCounter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{100}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *VisitCounter) GetLink() uint64 {
@@ -8242,7 +8487,7 @@ type VisitEpoch struct {
 
 func (x *VisitEpoch) Reset() {
 	*x = VisitEpoch{}
-	mi := &file_state_statepb_state_proto_msgTypes[101]
+	mi := &file_state_statepb_state_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8254,7 +8499,7 @@ func (x *VisitEpoch) String() string {
 func (*VisitEpoch) ProtoMessage() {}
 
 func (x *VisitEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[101]
+	mi := &file_state_statepb_state_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8267,7 +8512,7 @@ func (x *VisitEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitEpoch.ProtoReflect.Descriptor instead.
 func (*VisitEpoch) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{101}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *VisitEpoch) GetEpoch() uint32 {
@@ -8295,7 +8540,7 @@ type VisitRange struct {
 
 func (x *VisitRange) Reset() {
 	*x = VisitRange{}
-	mi := &file_state_statepb_state_proto_msgTypes[102]
+	mi := &file_state_statepb_state_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8307,7 +8552,7 @@ func (x *VisitRange) String() string {
 func (*VisitRange) ProtoMessage() {}
 
 func (x *VisitRange) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[102]
+	mi := &file_state_statepb_state_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8320,7 +8565,7 @@ func (x *VisitRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitRange.ProtoReflect.Descriptor instead.
 func (*VisitRange) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{102}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *VisitRange) GetFrom() uint64 {
@@ -8352,7 +8597,7 @@ type VisitLease struct {
 
 func (x *VisitLease) Reset() {
 	*x = VisitLease{}
-	mi := &file_state_statepb_state_proto_msgTypes[103]
+	mi := &file_state_statepb_state_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8364,7 +8609,7 @@ func (x *VisitLease) String() string {
 func (*VisitLease) ProtoMessage() {}
 
 func (x *VisitLease) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[103]
+	mi := &file_state_statepb_state_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8377,7 +8622,7 @@ func (x *VisitLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitLease.ProtoReflect.Descriptor instead.
 func (*VisitLease) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{103}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *VisitLease) GetId() uint64 {
@@ -8440,7 +8685,7 @@ type LinkVersion struct {
 
 func (x *LinkVersion) Reset() {
 	*x = LinkVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[104]
+	mi := &file_state_statepb_state_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8452,7 +8697,7 @@ func (x *LinkVersion) String() string {
 func (*LinkVersion) ProtoMessage() {}
 
 func (x *LinkVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[104]
+	mi := &file_state_statepb_state_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8465,7 +8710,7 @@ func (x *LinkVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkVersion.ProtoReflect.Descriptor instead.
 func (*LinkVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{104}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *LinkVersion) GetLink() *Link {
@@ -8493,7 +8738,7 @@ type PutMember struct {
 
 func (x *PutMember) Reset() {
 	*x = PutMember{}
-	mi := &file_state_statepb_state_proto_msgTypes[105]
+	mi := &file_state_statepb_state_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8505,7 +8750,7 @@ func (x *PutMember) String() string {
 func (*PutMember) ProtoMessage() {}
 
 func (x *PutMember) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[105]
+	mi := &file_state_statepb_state_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8518,7 +8763,7 @@ func (x *PutMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutMember.ProtoReflect.Descriptor instead.
 func (*PutMember) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{105}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *PutMember) GetMember() *Member {
@@ -8538,7 +8783,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_state_statepb_state_proto_msgTypes[106]
+	mi := &file_state_statepb_state_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8550,7 +8795,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[106]
+	mi := &file_state_statepb_state_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8563,7 +8808,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{106}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RemoveMember) GetId() string {
@@ -8584,7 +8829,7 @@ type PutCluster struct {
 
 func (x *PutCluster) Reset() {
 	*x = PutCluster{}
-	mi := &file_state_statepb_state_proto_msgTypes[107]
+	mi := &file_state_statepb_state_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8596,7 +8841,7 @@ func (x *PutCluster) String() string {
 func (*PutCluster) ProtoMessage() {}
 
 func (x *PutCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[107]
+	mi := &file_state_statepb_state_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8609,7 +8854,7 @@ func (x *PutCluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutCluster.ProtoReflect.Descriptor instead.
 func (*PutCluster) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{107}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *PutCluster) GetCluster() *Cluster {
@@ -8637,7 +8882,7 @@ type RaiseClusterVersion struct {
 
 func (x *RaiseClusterVersion) Reset() {
 	*x = RaiseClusterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[108]
+	mi := &file_state_statepb_state_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8649,7 +8894,7 @@ func (x *RaiseClusterVersion) String() string {
 func (*RaiseClusterVersion) ProtoMessage() {}
 
 func (x *RaiseClusterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[108]
+	mi := &file_state_statepb_state_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8662,7 +8907,7 @@ func (x *RaiseClusterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseClusterVersion.ProtoReflect.Descriptor instead.
 func (*RaiseClusterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{108}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RaiseClusterVersion) GetVersion() uint32 {
@@ -8682,7 +8927,7 @@ type ConfirmTime struct {
 
 func (x *ConfirmTime) Reset() {
 	*x = ConfirmTime{}
-	mi := &file_state_statepb_state_proto_msgTypes[109]
+	mi := &file_state_statepb_state_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8694,7 +8939,7 @@ func (x *ConfirmTime) String() string {
 func (*ConfirmTime) ProtoMessage() {}
 
 func (x *ConfirmTime) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[109]
+	mi := &file_state_statepb_state_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8707,7 +8952,7 @@ func (x *ConfirmTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmTime.ProtoReflect.Descriptor instead.
 func (*ConfirmTime) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{109}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ConfirmTime) GetTime() int64 {
@@ -8734,7 +8979,7 @@ type ConfirmedTime struct {
 
 func (x *ConfirmedTime) Reset() {
 	*x = ConfirmedTime{}
-	mi := &file_state_statepb_state_proto_msgTypes[110]
+	mi := &file_state_statepb_state_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8746,7 +8991,7 @@ func (x *ConfirmedTime) String() string {
 func (*ConfirmedTime) ProtoMessage() {}
 
 func (x *ConfirmedTime) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[110]
+	mi := &file_state_statepb_state_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8759,7 +9004,7 @@ func (x *ConfirmedTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmedTime.ProtoReflect.Descriptor instead.
 func (*ConfirmedTime) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{110}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ConfirmedTime) GetTime() int64 {
@@ -8800,7 +9045,7 @@ type DeletionNotes struct {
 
 func (x *DeletionNotes) Reset() {
 	*x = DeletionNotes{}
-	mi := &file_state_statepb_state_proto_msgTypes[111]
+	mi := &file_state_statepb_state_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8812,7 +9057,7 @@ func (x *DeletionNotes) String() string {
 func (*DeletionNotes) ProtoMessage() {}
 
 func (x *DeletionNotes) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[111]
+	mi := &file_state_statepb_state_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8825,7 +9070,7 @@ func (x *DeletionNotes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionNotes.ProtoReflect.Descriptor instead.
 func (*DeletionNotes) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{111}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *DeletionNotes) GetNotes() []*DeletionNote {
@@ -8846,7 +9091,7 @@ type DeletionNote struct {
 
 func (x *DeletionNote) Reset() {
 	*x = DeletionNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[112]
+	mi := &file_state_statepb_state_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8858,7 +9103,7 @@ func (x *DeletionNote) String() string {
 func (*DeletionNote) ProtoMessage() {}
 
 func (x *DeletionNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[112]
+	mi := &file_state_statepb_state_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8871,7 +9116,7 @@ func (x *DeletionNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionNote.ProtoReflect.Descriptor instead.
 func (*DeletionNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{112}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *DeletionNote) GetDeletion() uint64 {
@@ -8901,7 +9146,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_state_statepb_state_proto_msgTypes[113]
+	mi := &file_state_statepb_state_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8913,7 +9158,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[113]
+	mi := &file_state_statepb_state_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8926,7 +9171,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{113}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Member) GetId() string {
@@ -8974,7 +9219,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_state_statepb_state_proto_msgTypes[114]
+	mi := &file_state_statepb_state_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8986,7 +9231,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[114]
+	mi := &file_state_statepb_state_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8999,7 +9244,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{114}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Cluster) GetVoters() uint32 {
@@ -9027,7 +9272,7 @@ type PutBlocklist struct {
 
 func (x *PutBlocklist) Reset() {
 	*x = PutBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[115]
+	mi := &file_state_statepb_state_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9039,7 +9284,7 @@ func (x *PutBlocklist) String() string {
 func (*PutBlocklist) ProtoMessage() {}
 
 func (x *PutBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[115]
+	mi := &file_state_statepb_state_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9052,7 +9297,7 @@ func (x *PutBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutBlocklist.ProtoReflect.Descriptor instead.
 func (*PutBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{115}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *PutBlocklist) GetList() *Blocklist {
@@ -9082,7 +9327,7 @@ type PutBlocklistPart struct {
 
 func (x *PutBlocklistPart) Reset() {
 	*x = PutBlocklistPart{}
-	mi := &file_state_statepb_state_proto_msgTypes[116]
+	mi := &file_state_statepb_state_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9094,7 +9339,7 @@ func (x *PutBlocklistPart) String() string {
 func (*PutBlocklistPart) ProtoMessage() {}
 
 func (x *PutBlocklistPart) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[116]
+	mi := &file_state_statepb_state_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9107,7 +9352,7 @@ func (x *PutBlocklistPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutBlocklistPart.ProtoReflect.Descriptor instead.
 func (*PutBlocklistPart) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{116}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *PutBlocklistPart) GetName() string {
@@ -9152,7 +9397,7 @@ type EditBlocklist struct {
 
 func (x *EditBlocklist) Reset() {
 	*x = EditBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[117]
+	mi := &file_state_statepb_state_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9164,7 +9409,7 @@ func (x *EditBlocklist) String() string {
 func (*EditBlocklist) ProtoMessage() {}
 
 func (x *EditBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[117]
+	mi := &file_state_statepb_state_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9177,7 +9422,7 @@ func (x *EditBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditBlocklist.ProtoReflect.Descriptor instead.
 func (*EditBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{117}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *EditBlocklist) GetList() *Blocklist {
@@ -9229,7 +9474,7 @@ type BlockNote struct {
 
 func (x *BlockNote) Reset() {
 	*x = BlockNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[118]
+	mi := &file_state_statepb_state_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9241,7 +9486,7 @@ func (x *BlockNote) String() string {
 func (*BlockNote) ProtoMessage() {}
 
 func (x *BlockNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[118]
+	mi := &file_state_statepb_state_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9254,7 +9499,7 @@ func (x *BlockNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockNote.ProtoReflect.Descriptor instead.
 func (*BlockNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{118}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *BlockNote) GetEntry() []byte {
@@ -9305,7 +9550,7 @@ type PartEdit struct {
 
 func (x *PartEdit) Reset() {
 	*x = PartEdit{}
-	mi := &file_state_statepb_state_proto_msgTypes[119]
+	mi := &file_state_statepb_state_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9317,7 +9562,7 @@ func (x *PartEdit) String() string {
 func (*PartEdit) ProtoMessage() {}
 
 func (x *PartEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[119]
+	mi := &file_state_statepb_state_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9330,7 +9575,7 @@ func (x *PartEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartEdit.ProtoReflect.Descriptor instead.
 func (*PartEdit) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{119}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *PartEdit) GetPart() []byte {
@@ -9364,7 +9609,7 @@ type DeleteBlocklist struct {
 
 func (x *DeleteBlocklist) Reset() {
 	*x = DeleteBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[120]
+	mi := &file_state_statepb_state_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9376,7 +9621,7 @@ func (x *DeleteBlocklist) String() string {
 func (*DeleteBlocklist) ProtoMessage() {}
 
 func (x *DeleteBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[120]
+	mi := &file_state_statepb_state_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9389,7 +9634,7 @@ func (x *DeleteBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteBlocklist.ProtoReflect.Descriptor instead.
 func (*DeleteBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{120}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *DeleteBlocklist) GetName() string {
@@ -9430,7 +9675,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[121]
+	mi := &file_state_statepb_state_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9442,7 +9687,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[121]
+	mi := &file_state_statepb_state_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9455,7 +9700,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{121}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Blocklist) GetName() string {
@@ -9571,7 +9816,7 @@ type ListChange struct {
 
 func (x *ListChange) Reset() {
 	*x = ListChange{}
-	mi := &file_state_statepb_state_proto_msgTypes[122]
+	mi := &file_state_statepb_state_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9583,7 +9828,7 @@ func (x *ListChange) String() string {
 func (*ListChange) ProtoMessage() {}
 
 func (x *ListChange) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[122]
+	mi := &file_state_statepb_state_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9596,7 +9841,7 @@ func (x *ListChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChange.ProtoReflect.Descriptor instead.
 func (*ListChange) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{122}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ListChange) GetAt() int64 {
@@ -9654,7 +9899,7 @@ type PutWebhook struct {
 
 func (x *PutWebhook) Reset() {
 	*x = PutWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[123]
+	mi := &file_state_statepb_state_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9666,7 +9911,7 @@ func (x *PutWebhook) String() string {
 func (*PutWebhook) ProtoMessage() {}
 
 func (x *PutWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[123]
+	mi := &file_state_statepb_state_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9679,7 +9924,7 @@ func (x *PutWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutWebhook.ProtoReflect.Descriptor instead.
 func (*PutWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{123}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *PutWebhook) GetWebhook() *Webhook {
@@ -9720,7 +9965,7 @@ type DeleteWebhook struct {
 
 func (x *DeleteWebhook) Reset() {
 	*x = DeleteWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[124]
+	mi := &file_state_statepb_state_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9732,7 +9977,7 @@ func (x *DeleteWebhook) String() string {
 func (*DeleteWebhook) ProtoMessage() {}
 
 func (x *DeleteWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[124]
+	mi := &file_state_statepb_state_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9745,7 +9990,7 @@ func (x *DeleteWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteWebhook.ProtoReflect.Descriptor instead.
 func (*DeleteWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{124}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *DeleteWebhook) GetName() string {
@@ -9775,7 +10020,7 @@ type NoteDelivery struct {
 
 func (x *NoteDelivery) Reset() {
 	*x = NoteDelivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[125]
+	mi := &file_state_statepb_state_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9787,7 +10032,7 @@ func (x *NoteDelivery) String() string {
 func (*NoteDelivery) ProtoMessage() {}
 
 func (x *NoteDelivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[125]
+	mi := &file_state_statepb_state_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9800,7 +10045,7 @@ func (x *NoteDelivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteDelivery.ProtoReflect.Descriptor instead.
 func (*NoteDelivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{125}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *NoteDelivery) GetName() string {
@@ -9847,7 +10092,7 @@ type NoteDeliveries struct {
 
 func (x *NoteDeliveries) Reset() {
 	*x = NoteDeliveries{}
-	mi := &file_state_statepb_state_proto_msgTypes[126]
+	mi := &file_state_statepb_state_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9859,7 +10104,7 @@ func (x *NoteDeliveries) String() string {
 func (*NoteDeliveries) ProtoMessage() {}
 
 func (x *NoteDeliveries) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[126]
+	mi := &file_state_statepb_state_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9872,7 +10117,7 @@ func (x *NoteDeliveries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteDeliveries.ProtoReflect.Descriptor instead.
 func (*NoteDeliveries) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{126}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *NoteDeliveries) GetName() string {
@@ -9935,7 +10180,7 @@ type Redeliver struct {
 
 func (x *Redeliver) Reset() {
 	*x = Redeliver{}
-	mi := &file_state_statepb_state_proto_msgTypes[127]
+	mi := &file_state_statepb_state_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9947,7 +10192,7 @@ func (x *Redeliver) String() string {
 func (*Redeliver) ProtoMessage() {}
 
 func (x *Redeliver) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[127]
+	mi := &file_state_statepb_state_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9960,7 +10205,7 @@ func (x *Redeliver) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Redeliver.ProtoReflect.Descriptor instead.
 func (*Redeliver) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{127}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Redeliver) GetName() string {
@@ -9987,7 +10232,7 @@ type TestWebhook struct {
 
 func (x *TestWebhook) Reset() {
 	*x = TestWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[128]
+	mi := &file_state_statepb_state_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9999,7 +10244,7 @@ func (x *TestWebhook) String() string {
 func (*TestWebhook) ProtoMessage() {}
 
 func (x *TestWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[128]
+	mi := &file_state_statepb_state_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10012,7 +10257,7 @@ func (x *TestWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhook.ProtoReflect.Descriptor instead.
 func (*TestWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{128}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *TestWebhook) GetName() string {
@@ -10037,7 +10282,7 @@ type RemindLive struct {
 
 func (x *RemindLive) Reset() {
 	*x = RemindLive{}
-	mi := &file_state_statepb_state_proto_msgTypes[129]
+	mi := &file_state_statepb_state_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10049,7 +10294,7 @@ func (x *RemindLive) String() string {
 func (*RemindLive) ProtoMessage() {}
 
 func (x *RemindLive) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[129]
+	mi := &file_state_statepb_state_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10062,7 +10307,7 @@ func (x *RemindLive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemindLive.ProtoReflect.Descriptor instead.
 func (*RemindLive) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{129}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *RemindLive) GetDay() int64 {
@@ -10112,7 +10357,7 @@ type PutWeekPicture struct {
 
 func (x *PutWeekPicture) Reset() {
 	*x = PutWeekPicture{}
-	mi := &file_state_statepb_state_proto_msgTypes[130]
+	mi := &file_state_statepb_state_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10124,7 +10369,7 @@ func (x *PutWeekPicture) String() string {
 func (*PutWeekPicture) ProtoMessage() {}
 
 func (x *PutWeekPicture) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[130]
+	mi := &file_state_statepb_state_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10137,7 +10382,7 @@ func (x *PutWeekPicture) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutWeekPicture.ProtoReflect.Descriptor instead.
 func (*PutWeekPicture) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{130}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *PutWeekPicture) GetDomain() string {
@@ -10176,7 +10421,7 @@ type PutGroupMembers struct {
 
 func (x *PutGroupMembers) Reset() {
 	*x = PutGroupMembers{}
-	mi := &file_state_statepb_state_proto_msgTypes[131]
+	mi := &file_state_statepb_state_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10188,7 +10433,7 @@ func (x *PutGroupMembers) String() string {
 func (*PutGroupMembers) ProtoMessage() {}
 
 func (x *PutGroupMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[131]
+	mi := &file_state_statepb_state_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10201,7 +10446,7 @@ func (x *PutGroupMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutGroupMembers.ProtoReflect.Descriptor instead.
 func (*PutGroupMembers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{131}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *PutGroupMembers) GetDomain() string {
@@ -10258,7 +10503,7 @@ type PostToGroup struct {
 
 func (x *PostToGroup) Reset() {
 	*x = PostToGroup{}
-	mi := &file_state_statepb_state_proto_msgTypes[132]
+	mi := &file_state_statepb_state_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10270,7 +10515,7 @@ func (x *PostToGroup) String() string {
 func (*PostToGroup) ProtoMessage() {}
 
 func (x *PostToGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[132]
+	mi := &file_state_statepb_state_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10283,7 +10528,7 @@ func (x *PostToGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostToGroup.ProtoReflect.Descriptor instead.
 func (*PostToGroup) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{132}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *PostToGroup) GetDomain() string {
@@ -10368,7 +10613,7 @@ type RenewLiveSecret struct {
 
 func (x *RenewLiveSecret) Reset() {
 	*x = RenewLiveSecret{}
-	mi := &file_state_statepb_state_proto_msgTypes[133]
+	mi := &file_state_statepb_state_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10380,7 +10625,7 @@ func (x *RenewLiveSecret) String() string {
 func (*RenewLiveSecret) ProtoMessage() {}
 
 func (x *RenewLiveSecret) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[133]
+	mi := &file_state_statepb_state_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10393,7 +10638,7 @@ func (x *RenewLiveSecret) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewLiveSecret.ProtoReflect.Descriptor instead.
 func (*RenewLiveSecret) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{133}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *RenewLiveSecret) GetSecret() []byte {
@@ -10419,7 +10664,7 @@ type ExpireLinks struct {
 
 func (x *ExpireLinks) Reset() {
 	*x = ExpireLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[134]
+	mi := &file_state_statepb_state_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10431,7 +10676,7 @@ func (x *ExpireLinks) String() string {
 func (*ExpireLinks) ProtoMessage() {}
 
 func (x *ExpireLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[134]
+	mi := &file_state_statepb_state_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10444,7 +10689,7 @@ func (x *ExpireLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExpireLinks.ProtoReflect.Descriptor instead.
 func (*ExpireLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{134}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{137}
 }
 
 // Webhook is an endpoint that receives events.
@@ -10471,7 +10716,7 @@ type Webhook struct {
 
 func (x *Webhook) Reset() {
 	*x = Webhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[135]
+	mi := &file_state_statepb_state_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10483,7 +10728,7 @@ func (x *Webhook) String() string {
 func (*Webhook) ProtoMessage() {}
 
 func (x *Webhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[135]
+	mi := &file_state_statepb_state_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10496,7 +10741,7 @@ func (x *Webhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Webhook.ProtoReflect.Descriptor instead.
 func (*Webhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{135}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Webhook) GetName() string {
@@ -10615,7 +10860,7 @@ type Outbox struct {
 
 func (x *Outbox) Reset() {
 	*x = Outbox{}
-	mi := &file_state_statepb_state_proto_msgTypes[136]
+	mi := &file_state_statepb_state_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10627,7 +10872,7 @@ func (x *Outbox) String() string {
 func (*Outbox) ProtoMessage() {}
 
 func (x *Outbox) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[136]
+	mi := &file_state_statepb_state_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10640,7 +10885,7 @@ func (x *Outbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outbox.ProtoReflect.Descriptor instead.
 func (*Outbox) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{136}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Outbox) GetBytes() uint64 {
@@ -10722,7 +10967,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_state_statepb_state_proto_msgTypes[137]
+	mi := &file_state_statepb_state_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10734,7 +10979,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[137]
+	mi := &file_state_statepb_state_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10747,7 +10992,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{137}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Event) GetId() string {
@@ -10809,7 +11054,7 @@ type EventSlugs struct {
 
 func (x *EventSlugs) Reset() {
 	*x = EventSlugs{}
-	mi := &file_state_statepb_state_proto_msgTypes[138]
+	mi := &file_state_statepb_state_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10821,7 +11066,7 @@ func (x *EventSlugs) String() string {
 func (*EventSlugs) ProtoMessage() {}
 
 func (x *EventSlugs) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[138]
+	mi := &file_state_statepb_state_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10834,7 +11079,7 @@ func (x *EventSlugs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlugs.ProtoReflect.Descriptor instead.
 func (*EventSlugs) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{138}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *EventSlugs) GetDomain() string {
@@ -10864,7 +11109,7 @@ type EventLog struct {
 
 func (x *EventLog) Reset() {
 	*x = EventLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[139]
+	mi := &file_state_statepb_state_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10876,7 +11121,7 @@ func (x *EventLog) String() string {
 func (*EventLog) ProtoMessage() {}
 
 func (x *EventLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[139]
+	mi := &file_state_statepb_state_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10889,7 +11134,7 @@ func (x *EventLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLog.ProtoReflect.Descriptor instead.
 func (*EventLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{139}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *EventLog) GetBytes() uint64 {
@@ -10940,7 +11185,7 @@ type EventLink struct {
 
 func (x *EventLink) Reset() {
 	*x = EventLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[140]
+	mi := &file_state_statepb_state_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10952,7 +11197,7 @@ func (x *EventLink) String() string {
 func (*EventLink) ProtoMessage() {}
 
 func (x *EventLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[140]
+	mi := &file_state_statepb_state_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10965,7 +11210,7 @@ func (x *EventLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLink.ProtoReflect.Descriptor instead.
 func (*EventLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{140}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *EventLink) GetDomain() string {
@@ -11065,7 +11310,7 @@ type EventPost struct {
 
 func (x *EventPost) Reset() {
 	*x = EventPost{}
-	mi := &file_state_statepb_state_proto_msgTypes[141]
+	mi := &file_state_statepb_state_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11077,7 +11322,7 @@ func (x *EventPost) String() string {
 func (*EventPost) ProtoMessage() {}
 
 func (x *EventPost) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[141]
+	mi := &file_state_statepb_state_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11090,7 +11335,7 @@ func (x *EventPost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPost.ProtoReflect.Descriptor instead.
 func (*EventPost) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{141}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *EventPost) GetTitle() string {
@@ -11137,7 +11382,7 @@ type EventSlot struct {
 
 func (x *EventSlot) Reset() {
 	*x = EventSlot{}
-	mi := &file_state_statepb_state_proto_msgTypes[142]
+	mi := &file_state_statepb_state_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11149,7 +11394,7 @@ func (x *EventSlot) String() string {
 func (*EventSlot) ProtoMessage() {}
 
 func (x *EventSlot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[142]
+	mi := &file_state_statepb_state_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11162,7 +11407,7 @@ func (x *EventSlot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlot.ProtoReflect.Descriptor instead.
 func (*EventSlot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{142}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *EventSlot) GetId() uint32 {
@@ -11230,7 +11475,7 @@ type Delivery struct {
 
 func (x *Delivery) Reset() {
 	*x = Delivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[143]
+	mi := &file_state_statepb_state_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11242,7 +11487,7 @@ func (x *Delivery) String() string {
 func (*Delivery) ProtoMessage() {}
 
 func (x *Delivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[143]
+	mi := &file_state_statepb_state_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11255,7 +11500,7 @@ func (x *Delivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivery.ProtoReflect.Descriptor instead.
 func (*Delivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{143}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Delivery) GetNumber() uint64 {
@@ -11318,7 +11563,7 @@ type Result struct {
 
 func (x *Result) Reset() {
 	*x = Result{}
-	mi := &file_state_statepb_state_proto_msgTypes[144]
+	mi := &file_state_statepb_state_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11330,7 +11575,7 @@ func (x *Result) String() string {
 func (*Result) ProtoMessage() {}
 
 func (x *Result) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[144]
+	mi := &file_state_statepb_state_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11343,7 +11588,7 @@ func (x *Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Result.ProtoReflect.Descriptor instead.
 func (*Result) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{144}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Result) GetOutcomes() []*Outcome {
@@ -11383,7 +11628,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_state_statepb_state_proto_msgTypes[145]
+	mi := &file_state_statepb_state_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11395,7 +11640,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[145]
+	mi := &file_state_statepb_state_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11408,7 +11653,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{145}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Outcome) GetRefusal() Refusal {
@@ -11545,7 +11790,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_state_statepb_state_proto_msgTypes[146]
+	mi := &file_state_statepb_state_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11557,7 +11802,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[146]
+	mi := &file_state_statepb_state_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11570,7 +11815,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{146}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Import) GetId() string {
@@ -11723,7 +11968,7 @@ type RowSpan struct {
 
 func (x *RowSpan) Reset() {
 	*x = RowSpan{}
-	mi := &file_state_statepb_state_proto_msgTypes[147]
+	mi := &file_state_statepb_state_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11735,7 +11980,7 @@ func (x *RowSpan) String() string {
 func (*RowSpan) ProtoMessage() {}
 
 func (x *RowSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[147]
+	mi := &file_state_statepb_state_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11748,7 +11993,7 @@ func (x *RowSpan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowSpan.ProtoReflect.Descriptor instead.
 func (*RowSpan) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{147}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *RowSpan) GetFirst() uint64 {
@@ -11821,7 +12066,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_state_statepb_state_proto_msgTypes[148]
+	mi := &file_state_statepb_state_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11833,7 +12078,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[148]
+	mi := &file_state_statepb_state_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11846,7 +12091,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{148}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Link) GetId() uint64 {
@@ -12198,7 +12443,7 @@ type LinkPlace struct {
 
 func (x *LinkPlace) Reset() {
 	*x = LinkPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12210,7 +12455,7 @@ func (x *LinkPlace) String() string {
 func (*LinkPlace) ProtoMessage() {}
 
 func (x *LinkPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12223,7 +12468,7 @@ func (x *LinkPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPlace.ProtoReflect.Descriptor instead.
 func (*LinkPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *LinkPlace) GetId() uint64 {
@@ -12267,7 +12512,7 @@ type LinkReach struct {
 
 func (x *LinkReach) Reset() {
 	*x = LinkReach{}
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12279,7 +12524,7 @@ func (x *LinkReach) String() string {
 func (*LinkReach) ProtoMessage() {}
 
 func (x *LinkReach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12292,7 +12537,7 @@ func (x *LinkReach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkReach.ProtoReflect.Descriptor instead.
 func (*LinkReach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *LinkReach) GetDomain() string {
@@ -12333,7 +12578,7 @@ type Week struct {
 
 func (x *Week) Reset() {
 	*x = Week{}
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12345,7 +12590,7 @@ func (x *Week) String() string {
 func (*Week) ProtoMessage() {}
 
 func (x *Week) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12358,7 +12603,7 @@ func (x *Week) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Week.ProtoReflect.Descriptor instead.
 func (*Week) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Week) GetEntries() []*Entry {
@@ -12384,7 +12629,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12396,7 +12641,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12409,7 +12654,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Entry) GetDays() []string {
@@ -12480,7 +12725,7 @@ type Live struct {
 
 func (x *Live) Reset() {
 	*x = Live{}
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12492,7 +12737,7 @@ func (x *Live) String() string {
 func (*Live) ProtoMessage() {}
 
 func (x *Live) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12505,7 +12750,7 @@ func (x *Live) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Live.ProtoReflect.Descriptor instead.
 func (*Live) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Live) GetNotice() string {
@@ -12600,7 +12845,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12612,7 +12857,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12625,7 +12870,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Slot) GetId() uint32 {
@@ -12729,7 +12974,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12741,7 +12986,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12754,7 +12999,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Quota) GetVisits() uint64 {
@@ -12791,7 +13036,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12803,7 +13048,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12816,7 +13061,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Route) GetPlatforms() []string {
@@ -12913,7 +13158,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12925,7 +13170,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12938,7 +13183,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Split) GetTargets() []*Share {
@@ -12965,7 +13210,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12977,7 +13222,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12990,7 +13235,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Share) GetUrl() string {
@@ -13020,7 +13265,7 @@ type Utm struct {
 
 func (x *Utm) Reset() {
 	*x = Utm{}
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13032,7 +13277,7 @@ func (x *Utm) String() string {
 func (*Utm) ProtoMessage() {}
 
 func (x *Utm) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13045,7 +13290,7 @@ func (x *Utm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Utm.ProtoReflect.Descriptor instead.
 func (*Utm) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Utm) GetSource() string {
@@ -13095,7 +13340,7 @@ type DeepLinks struct {
 
 func (x *DeepLinks) Reset() {
 	*x = DeepLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13107,7 +13352,7 @@ func (x *DeepLinks) String() string {
 func (*DeepLinks) ProtoMessage() {}
 
 func (x *DeepLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13120,7 +13365,7 @@ func (x *DeepLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeepLinks.ProtoReflect.Descriptor instead.
 func (*DeepLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *DeepLinks) GetIos() string {
@@ -13162,7 +13407,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13174,7 +13419,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13187,7 +13432,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Card) GetTitle() string {
@@ -13238,7 +13483,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13250,7 +13495,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13263,7 +13508,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Domain) GetName() string {
@@ -13418,7 +13663,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13430,7 +13675,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13443,7 +13688,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Filter) GetName() string {
@@ -13523,7 +13768,7 @@ type Canary struct {
 
 func (x *Canary) Reset() {
 	*x = Canary{}
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13535,7 +13780,7 @@ func (x *Canary) String() string {
 func (*Canary) ProtoMessage() {}
 
 func (x *Canary) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13548,7 +13793,7 @@ func (x *Canary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Canary.ProtoReflect.Descriptor instead.
 func (*Canary) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Canary) GetVersion() uint32 {
@@ -13603,7 +13848,7 @@ type FilterEvent struct {
 
 func (x *FilterEvent) Reset() {
 	*x = FilterEvent{}
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13615,7 +13860,7 @@ func (x *FilterEvent) String() string {
 func (*FilterEvent) ProtoMessage() {}
 
 func (x *FilterEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13628,7 +13873,7 @@ func (x *FilterEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterEvent.ProtoReflect.Descriptor instead.
 func (*FilterEvent) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *FilterEvent) GetNumber() uint64 {
@@ -13703,7 +13948,7 @@ type FilterVersion struct {
 
 func (x *FilterVersion) Reset() {
 	*x = FilterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13715,7 +13960,7 @@ func (x *FilterVersion) String() string {
 func (*FilterVersion) ProtoMessage() {}
 
 func (x *FilterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13728,7 +13973,7 @@ func (x *FilterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterVersion.ProtoReflect.Descriptor instead.
 func (*FilterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *FilterVersion) GetNumber() uint32 {
@@ -13799,7 +14044,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13811,7 +14056,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13824,7 +14069,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Upload) GetSize() uint32 {
@@ -13857,7 +14102,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13869,7 +14114,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13882,7 +14127,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Chain) GetPlaces() []*Place {
@@ -13902,7 +14147,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13914,7 +14159,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13927,7 +14172,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Place) GetFilter() string {
@@ -13968,7 +14213,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13980,7 +14225,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13993,7 +14238,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Token) GetId() string {
@@ -14115,7 +14360,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14127,7 +14372,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14140,7 +14385,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Session) GetBy() isSession_By {
@@ -14248,7 +14493,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14260,7 +14505,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14273,7 +14518,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *User) GetId() string {
@@ -14425,7 +14670,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14437,7 +14682,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14450,7 +14695,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Role) GetRole() string {
@@ -14508,7 +14753,7 @@ type Passkey struct {
 
 func (x *Passkey) Reset() {
 	*x = Passkey{}
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14520,7 +14765,7 @@ func (x *Passkey) String() string {
 func (*Passkey) ProtoMessage() {}
 
 func (x *Passkey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14533,7 +14778,7 @@ func (x *Passkey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Passkey.ProtoReflect.Descriptor instead.
 func (*Passkey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Passkey) GetId() []byte {
@@ -14575,7 +14820,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14587,7 +14832,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14600,7 +14845,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Identity) GetProvider() string {
@@ -14642,7 +14887,7 @@ type Provider struct {
 
 func (x *Provider) Reset() {
 	*x = Provider{}
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14654,7 +14899,7 @@ func (x *Provider) String() string {
 func (*Provider) ProtoMessage() {}
 
 func (x *Provider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14667,7 +14912,7 @@ func (x *Provider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Provider.ProtoReflect.Descriptor instead.
 func (*Provider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Provider) GetName() string {
@@ -14786,7 +15031,7 @@ type GroupRole struct {
 
 func (x *GroupRole) Reset() {
 	*x = GroupRole{}
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14798,7 +15043,7 @@ func (x *GroupRole) String() string {
 func (*GroupRole) ProtoMessage() {}
 
 func (x *GroupRole) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14811,7 +15056,7 @@ func (x *GroupRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupRole.ProtoReflect.Descriptor instead.
 func (*GroupRole) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *GroupRole) GetGroup() string {
@@ -14847,7 +15092,7 @@ type Mail struct {
 
 func (x *Mail) Reset() {
 	*x = Mail{}
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14859,7 +15104,7 @@ func (x *Mail) String() string {
 func (*Mail) ProtoMessage() {}
 
 func (x *Mail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14872,7 +15117,7 @@ func (x *Mail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mail.ProtoReflect.Descriptor instead.
 func (*Mail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Mail) GetName() string {
@@ -14959,7 +15204,7 @@ type Space struct {
 
 func (x *Space) Reset() {
 	*x = Space{}
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14971,7 +15216,7 @@ func (x *Space) String() string {
 func (*Space) ProtoMessage() {}
 
 func (x *Space) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14984,7 +15229,7 @@ func (x *Space) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Space.ProtoReflect.Descriptor instead.
 func (*Space) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Space) GetName() string {
@@ -15040,7 +15285,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15052,7 +15297,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15065,7 +15310,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Report) GetName() string {
@@ -15150,7 +15395,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15162,7 +15407,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15175,7 +15420,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Invitation) GetHash() []byte {
@@ -15268,7 +15513,7 @@ type AuditRecord struct {
 
 func (x *AuditRecord) Reset() {
 	*x = AuditRecord{}
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15280,7 +15525,7 @@ func (x *AuditRecord) String() string {
 func (*AuditRecord) ProtoMessage() {}
 
 func (x *AuditRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15293,7 +15538,7 @@ func (x *AuditRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRecord.ProtoReflect.Descriptor instead.
 func (*AuditRecord) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *AuditRecord) GetNumber() uint64 {
@@ -15389,7 +15634,7 @@ type AuditEntity struct {
 
 func (x *AuditEntity) Reset() {
 	*x = AuditEntity{}
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15401,7 +15646,7 @@ func (x *AuditEntity) String() string {
 func (*AuditEntity) ProtoMessage() {}
 
 func (x *AuditEntity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15414,7 +15659,7 @@ func (x *AuditEntity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditEntity.ProtoReflect.Descriptor instead.
 func (*AuditEntity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *AuditEntity) GetAction() string {
@@ -15482,7 +15727,7 @@ type AuditLog struct {
 
 func (x *AuditLog) Reset() {
 	*x = AuditLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15494,7 +15739,7 @@ func (x *AuditLog) String() string {
 func (*AuditLog) ProtoMessage() {}
 
 func (x *AuditLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15507,7 +15752,7 @@ func (x *AuditLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditLog.ProtoReflect.Descriptor instead.
 func (*AuditLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *AuditLog) GetFirst() uint64 {
@@ -15571,7 +15816,7 @@ type Authority struct {
 
 func (x *Authority) Reset() {
 	*x = Authority{}
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15583,7 +15828,7 @@ func (x *Authority) String() string {
 func (*Authority) ProtoMessage() {}
 
 func (x *Authority) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15596,7 +15841,7 @@ func (x *Authority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authority.ProtoReflect.Descriptor instead.
 func (*Authority) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Authority) GetCertificate() []byte {
@@ -15624,7 +15869,7 @@ type SigningKey struct {
 
 func (x *SigningKey) Reset() {
 	*x = SigningKey{}
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15636,7 +15881,7 @@ func (x *SigningKey) String() string {
 func (*SigningKey) ProtoMessage() {}
 
 func (x *SigningKey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15649,7 +15894,7 @@ func (x *SigningKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningKey.ProtoReflect.Descriptor instead.
 func (*SigningKey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *SigningKey) GetCertificate() []byte {
@@ -15683,7 +15928,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15695,7 +15940,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15708,7 +15953,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *JoinToken) GetHash() []byte {
@@ -15791,7 +16036,7 @@ type NodeIdentity struct {
 
 func (x *NodeIdentity) Reset() {
 	*x = NodeIdentity{}
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15803,7 +16048,7 @@ func (x *NodeIdentity) String() string {
 func (*NodeIdentity) ProtoMessage() {}
 
 func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15816,7 +16061,7 @@ func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeIdentity.ProtoReflect.Descriptor instead.
 func (*NodeIdentity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *NodeIdentity) GetRole() string {
@@ -15888,7 +16133,7 @@ type NodeCertificate struct {
 
 func (x *NodeCertificate) Reset() {
 	*x = NodeCertificate{}
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15900,7 +16145,7 @@ func (x *NodeCertificate) String() string {
 func (*NodeCertificate) ProtoMessage() {}
 
 func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15913,7 +16158,7 @@ func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeCertificate.ProtoReflect.Descriptor instead.
 func (*NodeCertificate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *NodeCertificate) GetSerial() string {
@@ -15964,7 +16209,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15976,7 +16221,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15989,7 +16234,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *Revoked) GetSerial() string {
@@ -16033,7 +16278,7 @@ type CachedResult struct {
 
 func (x *CachedResult) Reset() {
 	*x = CachedResult{}
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16045,7 +16290,7 @@ func (x *CachedResult) String() string {
 func (*CachedResult) ProtoMessage() {}
 
 func (x *CachedResult) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16058,7 +16303,7 @@ func (x *CachedResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CachedResult.ProtoReflect.Descriptor instead.
 func (*CachedResult) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *CachedResult) GetRequest() []byte {
@@ -16104,7 +16349,7 @@ type Template struct {
 
 func (x *Template) Reset() {
 	*x = Template{}
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16116,7 +16361,7 @@ func (x *Template) String() string {
 func (*Template) ProtoMessage() {}
 
 func (x *Template) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16129,7 +16374,7 @@ func (x *Template) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Template.ProtoReflect.Descriptor instead.
 func (*Template) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *Template) GetName() string {
@@ -16191,7 +16436,7 @@ type KitUse struct {
 
 func (x *KitUse) Reset() {
 	*x = KitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16203,7 +16448,7 @@ func (x *KitUse) String() string {
 func (*KitUse) ProtoMessage() {}
 
 func (x *KitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16216,7 +16461,7 @@ func (x *KitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KitUse.ProtoReflect.Descriptor instead.
 func (*KitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *KitUse) GetName() string {
@@ -16285,7 +16530,7 @@ type PutKitUse struct {
 
 func (x *PutKitUse) Reset() {
 	*x = PutKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16297,7 +16542,7 @@ func (x *PutKitUse) String() string {
 func (*PutKitUse) ProtoMessage() {}
 
 func (x *PutKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16310,7 +16555,7 @@ func (x *PutKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutKitUse.ProtoReflect.Descriptor instead.
 func (*PutKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *PutKitUse) GetUse() *KitUse {
@@ -16337,7 +16582,7 @@ type DeleteKitUse struct {
 
 func (x *DeleteKitUse) Reset() {
 	*x = DeleteKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16349,7 +16594,7 @@ func (x *DeleteKitUse) String() string {
 func (*DeleteKitUse) ProtoMessage() {}
 
 func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16362,7 +16607,7 @@ func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteKitUse.ProtoReflect.Descriptor instead.
 func (*DeleteKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *DeleteKitUse) GetName() string {
@@ -16390,7 +16635,7 @@ type LinkPage struct {
 
 func (x *LinkPage) Reset() {
 	*x = LinkPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16402,7 +16647,7 @@ func (x *LinkPage) String() string {
 func (*LinkPage) ProtoMessage() {}
 
 func (x *LinkPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16415,7 +16660,7 @@ func (x *LinkPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPage.ProtoReflect.Descriptor instead.
 func (*LinkPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *LinkPage) GetText() string {
@@ -16446,7 +16691,7 @@ type Button struct {
 
 func (x *Button) Reset() {
 	*x = Button{}
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16458,7 +16703,7 @@ func (x *Button) String() string {
 func (*Button) ProtoMessage() {}
 
 func (x *Button) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16471,7 +16716,7 @@ func (x *Button) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Button.ProtoReflect.Descriptor instead.
 func (*Button) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *Button) GetId() uint32 {
@@ -16543,7 +16788,7 @@ type Campaign struct {
 
 func (x *Campaign) Reset() {
 	*x = Campaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16555,7 +16800,7 @@ func (x *Campaign) String() string {
 func (*Campaign) ProtoMessage() {}
 
 func (x *Campaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16568,7 +16813,7 @@ func (x *Campaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Campaign.ProtoReflect.Descriptor instead.
 func (*Campaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *Campaign) GetName() string {
@@ -16700,7 +16945,7 @@ type SaleSum struct {
 
 func (x *SaleSum) Reset() {
 	*x = SaleSum{}
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16712,7 +16957,7 @@ func (x *SaleSum) String() string {
 func (*SaleSum) ProtoMessage() {}
 
 func (x *SaleSum) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16725,7 +16970,7 @@ func (x *SaleSum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaleSum.ProtoReflect.Descriptor instead.
 func (*SaleSum) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *SaleSum) GetCampaign() string {
@@ -16802,7 +17047,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16814,7 +17059,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16827,7 +17072,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *Customer) GetDomain() string {
@@ -16905,7 +17150,7 @@ type CustomerBook struct {
 
 func (x *CustomerBook) Reset() {
 	*x = CustomerBook{}
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16917,7 +17162,7 @@ func (x *CustomerBook) String() string {
 func (*CustomerBook) ProtoMessage() {}
 
 func (x *CustomerBook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16930,7 +17175,7 @@ func (x *CustomerBook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerBook.ProtoReflect.Descriptor instead.
 func (*CustomerBook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *CustomerBook) GetLast() uint32 {
@@ -16966,7 +17211,7 @@ type Tiers struct {
 
 func (x *Tiers) Reset() {
 	*x = Tiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16978,7 +17223,7 @@ func (x *Tiers) String() string {
 func (*Tiers) ProtoMessage() {}
 
 func (x *Tiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16991,7 +17236,7 @@ func (x *Tiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tiers.ProtoReflect.Descriptor instead.
 func (*Tiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *Tiers) GetKey() uint32 {
@@ -17035,7 +17280,7 @@ type Partner struct {
 
 func (x *Partner) Reset() {
 	*x = Partner{}
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17047,7 +17292,7 @@ func (x *Partner) String() string {
 func (*Partner) ProtoMessage() {}
 
 func (x *Partner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17060,7 +17305,7 @@ func (x *Partner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Partner.ProtoReflect.Descriptor instead.
 func (*Partner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *Partner) GetName() string {
@@ -17153,7 +17398,7 @@ type PartnerTerms struct {
 
 func (x *PartnerTerms) Reset() {
 	*x = PartnerTerms{}
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17165,7 +17410,7 @@ func (x *PartnerTerms) String() string {
 func (*PartnerTerms) ProtoMessage() {}
 
 func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17178,7 +17423,7 @@ func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartnerTerms.ProtoReflect.Descriptor instead.
 func (*PartnerTerms) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *PartnerTerms) GetSince() int64 {
@@ -17232,7 +17477,7 @@ type Commission struct {
 
 func (x *Commission) Reset() {
 	*x = Commission{}
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17244,7 +17489,7 @@ func (x *Commission) String() string {
 func (*Commission) ProtoMessage() {}
 
 func (x *Commission) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17257,7 +17502,7 @@ func (x *Commission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commission.ProtoReflect.Descriptor instead.
 func (*Commission) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *Commission) GetAt() int64 {
@@ -17371,7 +17616,7 @@ type CommissionRefund struct {
 
 func (x *CommissionRefund) Reset() {
 	*x = CommissionRefund{}
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17383,7 +17628,7 @@ func (x *CommissionRefund) String() string {
 func (*CommissionRefund) ProtoMessage() {}
 
 func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17396,7 +17641,7 @@ func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommissionRefund.ProtoReflect.Descriptor instead.
 func (*CommissionRefund) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *CommissionRefund) GetAt() int64 {
@@ -17454,7 +17699,7 @@ type SharedPage struct {
 
 func (x *SharedPage) Reset() {
 	*x = SharedPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17466,7 +17711,7 @@ func (x *SharedPage) String() string {
 func (*SharedPage) ProtoMessage() {}
 
 func (x *SharedPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17479,7 +17724,7 @@ func (x *SharedPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SharedPage.ProtoReflect.Descriptor instead.
 func (*SharedPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *SharedPage) GetName() string {
@@ -17625,7 +17870,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\toperation\x18\x04 \x01(\tR\toperation\"9\n" +
 	"\vIdempotency\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
-	"\arequest\x18\x02 \x01(\fR\arequest\"\xcd6\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\"\xe27\n" +
 	"\tOperation\x12=\n" +
 	"\vcreate_link\x18\x01 \x01(\v2\x1a.suodi.state.v1.CreateLinkH\x00R\n" +
 	"createLink\x12=\n" +
@@ -17709,7 +17954,9 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"remindLive\x12N\n" +
 	"\x11renew_live_secret\x18\x8d\x01 \x01(\v2\x1f.suodi.state.v1.RenewLiveSecretH\x00R\x0frenewLiveSecret\x12K\n" +
 	"\x10put_week_picture\x18\x8e\x01 \x01(\v2\x1e.suodi.state.v1.PutWeekPictureH\x00R\x0eputWeekPicture\x12N\n" +
-	"\x11put_group_members\x18\x8f\x01 \x01(\v2\x1f.suodi.state.v1.PutGroupMembersH\x00R\x0fputGroupMembers\x125\n" +
+	"\x11put_group_members\x18\x8f\x01 \x01(\v2\x1f.suodi.state.v1.PutGroupMembersH\x00R\x0fputGroupMembers\x12D\n" +
+	"\rput_applicant\x18\xa0\x01 \x01(\v2\x1c.suodi.state.v1.PutApplicantH\x00R\fputApplicant\x12M\n" +
+	"\x10delete_applicant\x18\xa1\x01 \x01(\v2\x1f.suodi.state.v1.DeleteApplicantH\x00R\x0fdeleteApplicant\x125\n" +
 	"\bput_acme\x18\xb4\x01 \x01(\v2\x17.suodi.state.v1.PutAcmeH\x00R\aputAcme\x12K\n" +
 	"\x10put_acme_account\x18\xb5\x01 \x01(\v2\x1e.suodi.state.v1.PutAcmeAccountH\x00R\x0eputAcmeAccount\x12J\n" +
 	"\x0fput_certificate\x18\xb6\x01 \x01(\v2\x1e.suodi.state.v1.PutCertificateH\x00R\x0eputCertificate\x12S\n" +
@@ -18100,7 +18347,27 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"keepSecret\"Y\n" +
 	"\x0eDeleteProvider\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x123\n" +
-	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"\x8d\x01\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"G\n" +
+	"\fPutApplicant\x127\n" +
+	"\tapplicant\x18\x01 \x01(\v2\x19.suodi.state.v1.ApplicantR\tapplicant\"Z\n" +
+	"\x0fDeleteApplicant\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x123\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"\xbf\x02\n" +
+	"\tApplicant\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
+	"\bprovider\x18\x02 \x01(\tR\bprovider\x122\n" +
+	"\aaccount\x18\x03 \x01(\v2\x18.suodi.state.v1.IdentityR\aaccount\x12\x16\n" +
+	"\x06person\x18\x04 \x01(\tR\x06person\x12\x18\n" +
+	"\aaddress\x18\x05 \x01(\tR\aaddress\x12+\n" +
+	"\x11address_confirmed\x18\x06 \x01(\bR\x10addressConfirmed\x12\x12\n" +
+	"\x04user\x18\a \x01(\tR\x04user\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\b \x01(\x03R\tcreatedAt\x12\x1d\n" +
+	"\n" +
+	"updated_at\x18\t \x01(\x03R\tupdatedAt\x12\x1d\n" +
+	"\n" +
+	"updated_by\x18\n" +
+	" \x01(\tR\tupdatedBy\"\x8d\x01\n" +
 	"\aPutMail\x12(\n" +
 	"\x04mail\x18\x01 \x01(\v2\x14.suodi.state.v1.MailR\x04mail\x123\n" +
 	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\x12#\n" +
@@ -19176,7 +19443,7 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 }
 
 var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 208)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 211)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
@@ -19264,143 +19531,146 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*EndSessions)(nil),          // 83: suodi.state.v1.EndSessions
 	(*PutProvider)(nil),          // 84: suodi.state.v1.PutProvider
 	(*DeleteProvider)(nil),       // 85: suodi.state.v1.DeleteProvider
-	(*PutMail)(nil),              // 86: suodi.state.v1.PutMail
-	(*PutDomainFile)(nil),        // 87: suodi.state.v1.PutDomainFile
-	(*DeleteDomainFile)(nil),     // 88: suodi.state.v1.DeleteDomainFile
-	(*RotateToken)(nil),          // 89: suodi.state.v1.RotateToken
-	(*TouchTokens)(nil),          // 90: suodi.state.v1.TouchTokens
-	(*TokenUse)(nil),             // 91: suodi.state.v1.TokenUse
-	(*NoteRefused)(nil),          // 92: suodi.state.v1.NoteRefused
-	(*KeepAudit)(nil),            // 93: suodi.state.v1.KeepAudit
-	(*BeginImport)(nil),          // 94: suodi.state.v1.BeginImport
-	(*ImportLinks)(nil),          // 95: suodi.state.v1.ImportLinks
-	(*ImportedLink)(nil),         // 96: suodi.state.v1.ImportedLink
-	(*RowNote)(nil),              // 97: suodi.state.v1.RowNote
-	(*EndImport)(nil),            // 98: suodi.state.v1.EndImport
-	(*ChangeOwnership)(nil),      // 99: suodi.state.v1.ChangeOwnership
-	(*NoteHealth)(nil),           // 100: suodi.state.v1.NoteHealth
-	(*Checkup)(nil),              // 101: suodi.state.v1.Checkup
-	(*Health)(nil),               // 102: suodi.state.v1.Health
-	(*LeaseVisits)(nil),          // 103: suodi.state.v1.LeaseVisits
-	(*ReturnVisits)(nil),         // 104: suodi.state.v1.ReturnVisits
-	(*VisitCounter)(nil),         // 105: suodi.state.v1.VisitCounter
-	(*VisitEpoch)(nil),           // 106: suodi.state.v1.VisitEpoch
-	(*VisitRange)(nil),           // 107: suodi.state.v1.VisitRange
-	(*VisitLease)(nil),           // 108: suodi.state.v1.VisitLease
-	(*LinkVersion)(nil),          // 109: suodi.state.v1.LinkVersion
-	(*PutMember)(nil),            // 110: suodi.state.v1.PutMember
-	(*RemoveMember)(nil),         // 111: suodi.state.v1.RemoveMember
-	(*PutCluster)(nil),           // 112: suodi.state.v1.PutCluster
-	(*RaiseClusterVersion)(nil),  // 113: suodi.state.v1.RaiseClusterVersion
-	(*ConfirmTime)(nil),          // 114: suodi.state.v1.ConfirmTime
-	(*ConfirmedTime)(nil),        // 115: suodi.state.v1.ConfirmedTime
-	(*DeletionNotes)(nil),        // 116: suodi.state.v1.DeletionNotes
-	(*DeletionNote)(nil),         // 117: suodi.state.v1.DeletionNote
-	(*Member)(nil),               // 118: suodi.state.v1.Member
-	(*Cluster)(nil),              // 119: suodi.state.v1.Cluster
-	(*PutBlocklist)(nil),         // 120: suodi.state.v1.PutBlocklist
-	(*PutBlocklistPart)(nil),     // 121: suodi.state.v1.PutBlocklistPart
-	(*EditBlocklist)(nil),        // 122: suodi.state.v1.EditBlocklist
-	(*BlockNote)(nil),            // 123: suodi.state.v1.BlockNote
-	(*PartEdit)(nil),             // 124: suodi.state.v1.PartEdit
-	(*DeleteBlocklist)(nil),      // 125: suodi.state.v1.DeleteBlocklist
-	(*Blocklist)(nil),            // 126: suodi.state.v1.Blocklist
-	(*ListChange)(nil),           // 127: suodi.state.v1.ListChange
-	(*PutWebhook)(nil),           // 128: suodi.state.v1.PutWebhook
-	(*DeleteWebhook)(nil),        // 129: suodi.state.v1.DeleteWebhook
-	(*NoteDelivery)(nil),         // 130: suodi.state.v1.NoteDelivery
-	(*NoteDeliveries)(nil),       // 131: suodi.state.v1.NoteDeliveries
-	(*Redeliver)(nil),            // 132: suodi.state.v1.Redeliver
-	(*TestWebhook)(nil),          // 133: suodi.state.v1.TestWebhook
-	(*RemindLive)(nil),           // 134: suodi.state.v1.RemindLive
-	(*PutWeekPicture)(nil),       // 135: suodi.state.v1.PutWeekPicture
-	(*PutGroupMembers)(nil),      // 136: suodi.state.v1.PutGroupMembers
-	(*PostToGroup)(nil),          // 137: suodi.state.v1.PostToGroup
-	(*RenewLiveSecret)(nil),      // 138: suodi.state.v1.RenewLiveSecret
-	(*ExpireLinks)(nil),          // 139: suodi.state.v1.ExpireLinks
-	(*Webhook)(nil),              // 140: suodi.state.v1.Webhook
-	(*Outbox)(nil),               // 141: suodi.state.v1.Outbox
-	(*Event)(nil),                // 142: suodi.state.v1.Event
-	(*EventSlugs)(nil),           // 143: suodi.state.v1.EventSlugs
-	(*EventLog)(nil),             // 144: suodi.state.v1.EventLog
-	(*EventLink)(nil),            // 145: suodi.state.v1.EventLink
-	(*EventPost)(nil),            // 146: suodi.state.v1.EventPost
-	(*EventSlot)(nil),            // 147: suodi.state.v1.EventSlot
-	(*Delivery)(nil),             // 148: suodi.state.v1.Delivery
-	(*Result)(nil),               // 149: suodi.state.v1.Result
-	(*Outcome)(nil),              // 150: suodi.state.v1.Outcome
-	(*Import)(nil),               // 151: suodi.state.v1.Import
-	(*RowSpan)(nil),              // 152: suodi.state.v1.RowSpan
-	(*Link)(nil),                 // 153: suodi.state.v1.Link
-	(*LinkPlace)(nil),            // 154: suodi.state.v1.LinkPlace
-	(*LinkReach)(nil),            // 155: suodi.state.v1.LinkReach
-	(*Week)(nil),                 // 156: suodi.state.v1.Week
-	(*Entry)(nil),                // 157: suodi.state.v1.Entry
-	(*Live)(nil),                 // 158: suodi.state.v1.Live
-	(*Slot)(nil),                 // 159: suodi.state.v1.Slot
-	(*Quota)(nil),                // 160: suodi.state.v1.Quota
-	(*Route)(nil),                // 161: suodi.state.v1.Route
-	(*Split)(nil),                // 162: suodi.state.v1.Split
-	(*Share)(nil),                // 163: suodi.state.v1.Share
-	(*Utm)(nil),                  // 164: suodi.state.v1.Utm
-	(*DeepLinks)(nil),            // 165: suodi.state.v1.DeepLinks
-	(*Card)(nil),                 // 166: suodi.state.v1.Card
-	(*Domain)(nil),               // 167: suodi.state.v1.Domain
-	(*Filter)(nil),               // 168: suodi.state.v1.Filter
-	(*Canary)(nil),               // 169: suodi.state.v1.Canary
-	(*FilterEvent)(nil),          // 170: suodi.state.v1.FilterEvent
-	(*FilterVersion)(nil),        // 171: suodi.state.v1.FilterVersion
-	(*Upload)(nil),               // 172: suodi.state.v1.Upload
-	(*Chain)(nil),                // 173: suodi.state.v1.Chain
-	(*Place)(nil),                // 174: suodi.state.v1.Place
-	(*Token)(nil),                // 175: suodi.state.v1.Token
-	(*Session)(nil),              // 176: suodi.state.v1.Session
-	(*User)(nil),                 // 177: suodi.state.v1.User
-	(*Role)(nil),                 // 178: suodi.state.v1.Role
-	(*Passkey)(nil),              // 179: suodi.state.v1.Passkey
-	(*Identity)(nil),             // 180: suodi.state.v1.Identity
-	(*Provider)(nil),             // 181: suodi.state.v1.Provider
-	(*GroupRole)(nil),            // 182: suodi.state.v1.GroupRole
-	(*Mail)(nil),                 // 183: suodi.state.v1.Mail
-	(*Space)(nil),                // 184: suodi.state.v1.Space
-	(*Report)(nil),               // 185: suodi.state.v1.Report
-	(*Invitation)(nil),           // 186: suodi.state.v1.Invitation
-	(*AuditRecord)(nil),          // 187: suodi.state.v1.AuditRecord
-	(*AuditEntity)(nil),          // 188: suodi.state.v1.AuditEntity
-	(*AuditLog)(nil),             // 189: suodi.state.v1.AuditLog
-	(*Authority)(nil),            // 190: suodi.state.v1.Authority
-	(*SigningKey)(nil),           // 191: suodi.state.v1.SigningKey
-	(*JoinToken)(nil),            // 192: suodi.state.v1.JoinToken
-	(*NodeIdentity)(nil),         // 193: suodi.state.v1.NodeIdentity
-	(*NodeCertificate)(nil),      // 194: suodi.state.v1.NodeCertificate
-	(*Revoked)(nil),              // 195: suodi.state.v1.Revoked
-	(*CachedResult)(nil),         // 196: suodi.state.v1.CachedResult
-	(*Template)(nil),             // 197: suodi.state.v1.Template
-	(*KitUse)(nil),               // 198: suodi.state.v1.KitUse
-	(*PutKitUse)(nil),            // 199: suodi.state.v1.PutKitUse
-	(*DeleteKitUse)(nil),         // 200: suodi.state.v1.DeleteKitUse
-	(*LinkPage)(nil),             // 201: suodi.state.v1.LinkPage
-	(*Button)(nil),               // 202: suodi.state.v1.Button
-	(*Campaign)(nil),             // 203: suodi.state.v1.Campaign
-	(*SaleSum)(nil),              // 204: suodi.state.v1.SaleSum
-	(*Customer)(nil),             // 205: suodi.state.v1.Customer
-	(*CustomerBook)(nil),         // 206: suodi.state.v1.CustomerBook
-	(*Tiers)(nil),                // 207: suodi.state.v1.Tiers
-	(*Partner)(nil),              // 208: suodi.state.v1.Partner
-	(*PartnerTerms)(nil),         // 209: suodi.state.v1.PartnerTerms
-	(*Commission)(nil),           // 210: suodi.state.v1.Commission
-	(*CommissionRefund)(nil),     // 211: suodi.state.v1.CommissionRefund
-	(*SharedPage)(nil),           // 212: suodi.state.v1.SharedPage
-	(*feedpb.Revision)(nil),      // 213: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 214: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 215: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 216: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 217: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 218: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 219: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 220: suodi.feed.v1.LeaseRest
-	(*feedpb.Lease)(nil),         // 221: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 222: suodi.feed.v1.FilterBinding
+	(*PutApplicant)(nil),         // 86: suodi.state.v1.PutApplicant
+	(*DeleteApplicant)(nil),      // 87: suodi.state.v1.DeleteApplicant
+	(*Applicant)(nil),            // 88: suodi.state.v1.Applicant
+	(*PutMail)(nil),              // 89: suodi.state.v1.PutMail
+	(*PutDomainFile)(nil),        // 90: suodi.state.v1.PutDomainFile
+	(*DeleteDomainFile)(nil),     // 91: suodi.state.v1.DeleteDomainFile
+	(*RotateToken)(nil),          // 92: suodi.state.v1.RotateToken
+	(*TouchTokens)(nil),          // 93: suodi.state.v1.TouchTokens
+	(*TokenUse)(nil),             // 94: suodi.state.v1.TokenUse
+	(*NoteRefused)(nil),          // 95: suodi.state.v1.NoteRefused
+	(*KeepAudit)(nil),            // 96: suodi.state.v1.KeepAudit
+	(*BeginImport)(nil),          // 97: suodi.state.v1.BeginImport
+	(*ImportLinks)(nil),          // 98: suodi.state.v1.ImportLinks
+	(*ImportedLink)(nil),         // 99: suodi.state.v1.ImportedLink
+	(*RowNote)(nil),              // 100: suodi.state.v1.RowNote
+	(*EndImport)(nil),            // 101: suodi.state.v1.EndImport
+	(*ChangeOwnership)(nil),      // 102: suodi.state.v1.ChangeOwnership
+	(*NoteHealth)(nil),           // 103: suodi.state.v1.NoteHealth
+	(*Checkup)(nil),              // 104: suodi.state.v1.Checkup
+	(*Health)(nil),               // 105: suodi.state.v1.Health
+	(*LeaseVisits)(nil),          // 106: suodi.state.v1.LeaseVisits
+	(*ReturnVisits)(nil),         // 107: suodi.state.v1.ReturnVisits
+	(*VisitCounter)(nil),         // 108: suodi.state.v1.VisitCounter
+	(*VisitEpoch)(nil),           // 109: suodi.state.v1.VisitEpoch
+	(*VisitRange)(nil),           // 110: suodi.state.v1.VisitRange
+	(*VisitLease)(nil),           // 111: suodi.state.v1.VisitLease
+	(*LinkVersion)(nil),          // 112: suodi.state.v1.LinkVersion
+	(*PutMember)(nil),            // 113: suodi.state.v1.PutMember
+	(*RemoveMember)(nil),         // 114: suodi.state.v1.RemoveMember
+	(*PutCluster)(nil),           // 115: suodi.state.v1.PutCluster
+	(*RaiseClusterVersion)(nil),  // 116: suodi.state.v1.RaiseClusterVersion
+	(*ConfirmTime)(nil),          // 117: suodi.state.v1.ConfirmTime
+	(*ConfirmedTime)(nil),        // 118: suodi.state.v1.ConfirmedTime
+	(*DeletionNotes)(nil),        // 119: suodi.state.v1.DeletionNotes
+	(*DeletionNote)(nil),         // 120: suodi.state.v1.DeletionNote
+	(*Member)(nil),               // 121: suodi.state.v1.Member
+	(*Cluster)(nil),              // 122: suodi.state.v1.Cluster
+	(*PutBlocklist)(nil),         // 123: suodi.state.v1.PutBlocklist
+	(*PutBlocklistPart)(nil),     // 124: suodi.state.v1.PutBlocklistPart
+	(*EditBlocklist)(nil),        // 125: suodi.state.v1.EditBlocklist
+	(*BlockNote)(nil),            // 126: suodi.state.v1.BlockNote
+	(*PartEdit)(nil),             // 127: suodi.state.v1.PartEdit
+	(*DeleteBlocklist)(nil),      // 128: suodi.state.v1.DeleteBlocklist
+	(*Blocklist)(nil),            // 129: suodi.state.v1.Blocklist
+	(*ListChange)(nil),           // 130: suodi.state.v1.ListChange
+	(*PutWebhook)(nil),           // 131: suodi.state.v1.PutWebhook
+	(*DeleteWebhook)(nil),        // 132: suodi.state.v1.DeleteWebhook
+	(*NoteDelivery)(nil),         // 133: suodi.state.v1.NoteDelivery
+	(*NoteDeliveries)(nil),       // 134: suodi.state.v1.NoteDeliveries
+	(*Redeliver)(nil),            // 135: suodi.state.v1.Redeliver
+	(*TestWebhook)(nil),          // 136: suodi.state.v1.TestWebhook
+	(*RemindLive)(nil),           // 137: suodi.state.v1.RemindLive
+	(*PutWeekPicture)(nil),       // 138: suodi.state.v1.PutWeekPicture
+	(*PutGroupMembers)(nil),      // 139: suodi.state.v1.PutGroupMembers
+	(*PostToGroup)(nil),          // 140: suodi.state.v1.PostToGroup
+	(*RenewLiveSecret)(nil),      // 141: suodi.state.v1.RenewLiveSecret
+	(*ExpireLinks)(nil),          // 142: suodi.state.v1.ExpireLinks
+	(*Webhook)(nil),              // 143: suodi.state.v1.Webhook
+	(*Outbox)(nil),               // 144: suodi.state.v1.Outbox
+	(*Event)(nil),                // 145: suodi.state.v1.Event
+	(*EventSlugs)(nil),           // 146: suodi.state.v1.EventSlugs
+	(*EventLog)(nil),             // 147: suodi.state.v1.EventLog
+	(*EventLink)(nil),            // 148: suodi.state.v1.EventLink
+	(*EventPost)(nil),            // 149: suodi.state.v1.EventPost
+	(*EventSlot)(nil),            // 150: suodi.state.v1.EventSlot
+	(*Delivery)(nil),             // 151: suodi.state.v1.Delivery
+	(*Result)(nil),               // 152: suodi.state.v1.Result
+	(*Outcome)(nil),              // 153: suodi.state.v1.Outcome
+	(*Import)(nil),               // 154: suodi.state.v1.Import
+	(*RowSpan)(nil),              // 155: suodi.state.v1.RowSpan
+	(*Link)(nil),                 // 156: suodi.state.v1.Link
+	(*LinkPlace)(nil),            // 157: suodi.state.v1.LinkPlace
+	(*LinkReach)(nil),            // 158: suodi.state.v1.LinkReach
+	(*Week)(nil),                 // 159: suodi.state.v1.Week
+	(*Entry)(nil),                // 160: suodi.state.v1.Entry
+	(*Live)(nil),                 // 161: suodi.state.v1.Live
+	(*Slot)(nil),                 // 162: suodi.state.v1.Slot
+	(*Quota)(nil),                // 163: suodi.state.v1.Quota
+	(*Route)(nil),                // 164: suodi.state.v1.Route
+	(*Split)(nil),                // 165: suodi.state.v1.Split
+	(*Share)(nil),                // 166: suodi.state.v1.Share
+	(*Utm)(nil),                  // 167: suodi.state.v1.Utm
+	(*DeepLinks)(nil),            // 168: suodi.state.v1.DeepLinks
+	(*Card)(nil),                 // 169: suodi.state.v1.Card
+	(*Domain)(nil),               // 170: suodi.state.v1.Domain
+	(*Filter)(nil),               // 171: suodi.state.v1.Filter
+	(*Canary)(nil),               // 172: suodi.state.v1.Canary
+	(*FilterEvent)(nil),          // 173: suodi.state.v1.FilterEvent
+	(*FilterVersion)(nil),        // 174: suodi.state.v1.FilterVersion
+	(*Upload)(nil),               // 175: suodi.state.v1.Upload
+	(*Chain)(nil),                // 176: suodi.state.v1.Chain
+	(*Place)(nil),                // 177: suodi.state.v1.Place
+	(*Token)(nil),                // 178: suodi.state.v1.Token
+	(*Session)(nil),              // 179: suodi.state.v1.Session
+	(*User)(nil),                 // 180: suodi.state.v1.User
+	(*Role)(nil),                 // 181: suodi.state.v1.Role
+	(*Passkey)(nil),              // 182: suodi.state.v1.Passkey
+	(*Identity)(nil),             // 183: suodi.state.v1.Identity
+	(*Provider)(nil),             // 184: suodi.state.v1.Provider
+	(*GroupRole)(nil),            // 185: suodi.state.v1.GroupRole
+	(*Mail)(nil),                 // 186: suodi.state.v1.Mail
+	(*Space)(nil),                // 187: suodi.state.v1.Space
+	(*Report)(nil),               // 188: suodi.state.v1.Report
+	(*Invitation)(nil),           // 189: suodi.state.v1.Invitation
+	(*AuditRecord)(nil),          // 190: suodi.state.v1.AuditRecord
+	(*AuditEntity)(nil),          // 191: suodi.state.v1.AuditEntity
+	(*AuditLog)(nil),             // 192: suodi.state.v1.AuditLog
+	(*Authority)(nil),            // 193: suodi.state.v1.Authority
+	(*SigningKey)(nil),           // 194: suodi.state.v1.SigningKey
+	(*JoinToken)(nil),            // 195: suodi.state.v1.JoinToken
+	(*NodeIdentity)(nil),         // 196: suodi.state.v1.NodeIdentity
+	(*NodeCertificate)(nil),      // 197: suodi.state.v1.NodeCertificate
+	(*Revoked)(nil),              // 198: suodi.state.v1.Revoked
+	(*CachedResult)(nil),         // 199: suodi.state.v1.CachedResult
+	(*Template)(nil),             // 200: suodi.state.v1.Template
+	(*KitUse)(nil),               // 201: suodi.state.v1.KitUse
+	(*PutKitUse)(nil),            // 202: suodi.state.v1.PutKitUse
+	(*DeleteKitUse)(nil),         // 203: suodi.state.v1.DeleteKitUse
+	(*LinkPage)(nil),             // 204: suodi.state.v1.LinkPage
+	(*Button)(nil),               // 205: suodi.state.v1.Button
+	(*Campaign)(nil),             // 206: suodi.state.v1.Campaign
+	(*SaleSum)(nil),              // 207: suodi.state.v1.SaleSum
+	(*Customer)(nil),             // 208: suodi.state.v1.Customer
+	(*CustomerBook)(nil),         // 209: suodi.state.v1.CustomerBook
+	(*Tiers)(nil),                // 210: suodi.state.v1.Tiers
+	(*Partner)(nil),              // 211: suodi.state.v1.Partner
+	(*PartnerTerms)(nil),         // 212: suodi.state.v1.PartnerTerms
+	(*Commission)(nil),           // 213: suodi.state.v1.Commission
+	(*CommissionRefund)(nil),     // 214: suodi.state.v1.CommissionRefund
+	(*SharedPage)(nil),           // 215: suodi.state.v1.SharedPage
+	(*feedpb.Revision)(nil),      // 216: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 217: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 218: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 219: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 220: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 221: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 222: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 223: suodi.feed.v1.LeaseRest
+	(*feedpb.Lease)(nil),         // 224: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 225: suodi.feed.v1.FilterBinding
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	7,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -19423,12 +19693,12 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	48,  // 17: suodi.state.v1.Operation.put_secret:type_name -> suodi.state.v1.PutSecret
 	61,  // 18: suodi.state.v1.Operation.put_template:type_name -> suodi.state.v1.PutTemplate
 	62,  // 19: suodi.state.v1.Operation.delete_template:type_name -> suodi.state.v1.DeleteTemplate
-	87,  // 20: suodi.state.v1.Operation.put_domain_file:type_name -> suodi.state.v1.PutDomainFile
-	88,  // 21: suodi.state.v1.Operation.delete_domain_file:type_name -> suodi.state.v1.DeleteDomainFile
-	90,  // 22: suodi.state.v1.Operation.touch_tokens:type_name -> suodi.state.v1.TouchTokens
-	92,  // 23: suodi.state.v1.Operation.note_refused:type_name -> suodi.state.v1.NoteRefused
-	93,  // 24: suodi.state.v1.Operation.keep_audit:type_name -> suodi.state.v1.KeepAudit
-	89,  // 25: suodi.state.v1.Operation.rotate_token:type_name -> suodi.state.v1.RotateToken
+	90,  // 20: suodi.state.v1.Operation.put_domain_file:type_name -> suodi.state.v1.PutDomainFile
+	91,  // 21: suodi.state.v1.Operation.delete_domain_file:type_name -> suodi.state.v1.DeleteDomainFile
+	93,  // 22: suodi.state.v1.Operation.touch_tokens:type_name -> suodi.state.v1.TouchTokens
+	95,  // 23: suodi.state.v1.Operation.note_refused:type_name -> suodi.state.v1.NoteRefused
+	96,  // 24: suodi.state.v1.Operation.keep_audit:type_name -> suodi.state.v1.KeepAudit
+	92,  // 25: suodi.state.v1.Operation.rotate_token:type_name -> suodi.state.v1.RotateToken
 	49,  // 26: suodi.state.v1.Operation.put_authority:type_name -> suodi.state.v1.PutAuthority
 	50,  // 27: suodi.state.v1.Operation.put_join_token:type_name -> suodi.state.v1.PutJoinToken
 	51,  // 28: suodi.state.v1.Operation.redeem_join_token:type_name -> suodi.state.v1.RedeemJoinToken
@@ -19436,256 +19706,261 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	53,  // 30: suodi.state.v1.Operation.issue_certificate:type_name -> suodi.state.v1.IssueCertificate
 	54,  // 31: suodi.state.v1.Operation.revoke_identity:type_name -> suodi.state.v1.RevokeIdentity
 	55,  // 32: suodi.state.v1.Operation.put_signer:type_name -> suodi.state.v1.PutSigner
-	94,  // 33: suodi.state.v1.Operation.begin_import:type_name -> suodi.state.v1.BeginImport
-	95,  // 34: suodi.state.v1.Operation.import_links:type_name -> suodi.state.v1.ImportLinks
-	98,  // 35: suodi.state.v1.Operation.end_import:type_name -> suodi.state.v1.EndImport
-	99,  // 36: suodi.state.v1.Operation.change_ownership:type_name -> suodi.state.v1.ChangeOwnership
-	110, // 37: suodi.state.v1.Operation.put_member:type_name -> suodi.state.v1.PutMember
-	111, // 38: suodi.state.v1.Operation.remove_member:type_name -> suodi.state.v1.RemoveMember
-	112, // 39: suodi.state.v1.Operation.put_cluster:type_name -> suodi.state.v1.PutCluster
-	103, // 40: suodi.state.v1.Operation.lease_visits:type_name -> suodi.state.v1.LeaseVisits
-	104, // 41: suodi.state.v1.Operation.return_visits:type_name -> suodi.state.v1.ReturnVisits
-	120, // 42: suodi.state.v1.Operation.put_blocklist:type_name -> suodi.state.v1.PutBlocklist
-	121, // 43: suodi.state.v1.Operation.put_blocklist_part:type_name -> suodi.state.v1.PutBlocklistPart
-	125, // 44: suodi.state.v1.Operation.delete_blocklist:type_name -> suodi.state.v1.DeleteBlocklist
-	128, // 45: suodi.state.v1.Operation.put_webhook:type_name -> suodi.state.v1.PutWebhook
-	129, // 46: suodi.state.v1.Operation.delete_webhook:type_name -> suodi.state.v1.DeleteWebhook
-	130, // 47: suodi.state.v1.Operation.note_delivery:type_name -> suodi.state.v1.NoteDelivery
-	131, // 48: suodi.state.v1.Operation.note_deliveries:type_name -> suodi.state.v1.NoteDeliveries
-	132, // 49: suodi.state.v1.Operation.redeliver:type_name -> suodi.state.v1.Redeliver
-	133, // 50: suodi.state.v1.Operation.test_webhook:type_name -> suodi.state.v1.TestWebhook
-	139, // 51: suodi.state.v1.Operation.expire_links:type_name -> suodi.state.v1.ExpireLinks
+	97,  // 33: suodi.state.v1.Operation.begin_import:type_name -> suodi.state.v1.BeginImport
+	98,  // 34: suodi.state.v1.Operation.import_links:type_name -> suodi.state.v1.ImportLinks
+	101, // 35: suodi.state.v1.Operation.end_import:type_name -> suodi.state.v1.EndImport
+	102, // 36: suodi.state.v1.Operation.change_ownership:type_name -> suodi.state.v1.ChangeOwnership
+	113, // 37: suodi.state.v1.Operation.put_member:type_name -> suodi.state.v1.PutMember
+	114, // 38: suodi.state.v1.Operation.remove_member:type_name -> suodi.state.v1.RemoveMember
+	115, // 39: suodi.state.v1.Operation.put_cluster:type_name -> suodi.state.v1.PutCluster
+	106, // 40: suodi.state.v1.Operation.lease_visits:type_name -> suodi.state.v1.LeaseVisits
+	107, // 41: suodi.state.v1.Operation.return_visits:type_name -> suodi.state.v1.ReturnVisits
+	123, // 42: suodi.state.v1.Operation.put_blocklist:type_name -> suodi.state.v1.PutBlocklist
+	124, // 43: suodi.state.v1.Operation.put_blocklist_part:type_name -> suodi.state.v1.PutBlocklistPart
+	128, // 44: suodi.state.v1.Operation.delete_blocklist:type_name -> suodi.state.v1.DeleteBlocklist
+	131, // 45: suodi.state.v1.Operation.put_webhook:type_name -> suodi.state.v1.PutWebhook
+	132, // 46: suodi.state.v1.Operation.delete_webhook:type_name -> suodi.state.v1.DeleteWebhook
+	133, // 47: suodi.state.v1.Operation.note_delivery:type_name -> suodi.state.v1.NoteDelivery
+	134, // 48: suodi.state.v1.Operation.note_deliveries:type_name -> suodi.state.v1.NoteDeliveries
+	135, // 49: suodi.state.v1.Operation.redeliver:type_name -> suodi.state.v1.Redeliver
+	136, // 50: suodi.state.v1.Operation.test_webhook:type_name -> suodi.state.v1.TestWebhook
+	142, // 51: suodi.state.v1.Operation.expire_links:type_name -> suodi.state.v1.ExpireLinks
 	36,  // 52: suodi.state.v1.Operation.restore_link:type_name -> suodi.state.v1.RestoreLink
 	37,  // 53: suodi.state.v1.Operation.rename_link:type_name -> suodi.state.v1.RenameLink
 	38,  // 54: suodi.state.v1.Operation.purge_trash:type_name -> suodi.state.v1.PurgeTrash
 	39,  // 55: suodi.state.v1.Operation.keep_trash:type_name -> suodi.state.v1.KeepTrash
-	100, // 56: suodi.state.v1.Operation.note_health:type_name -> suodi.state.v1.NoteHealth
-	122, // 57: suodi.state.v1.Operation.edit_blocklist:type_name -> suodi.state.v1.EditBlocklist
-	113, // 58: suodi.state.v1.Operation.raise_cluster_version:type_name -> suodi.state.v1.RaiseClusterVersion
-	114, // 59: suodi.state.v1.Operation.confirm_time:type_name -> suodi.state.v1.ConfirmTime
+	103, // 56: suodi.state.v1.Operation.note_health:type_name -> suodi.state.v1.NoteHealth
+	125, // 57: suodi.state.v1.Operation.edit_blocklist:type_name -> suodi.state.v1.EditBlocklist
+	116, // 58: suodi.state.v1.Operation.raise_cluster_version:type_name -> suodi.state.v1.RaiseClusterVersion
+	117, // 59: suodi.state.v1.Operation.confirm_time:type_name -> suodi.state.v1.ConfirmTime
 	24,  // 60: suodi.state.v1.Operation.add_clicks:type_name -> suodi.state.v1.AddClicks
 	27,  // 61: suodi.state.v1.Operation.compact_clicks:type_name -> suodi.state.v1.CompactClicks
 	29,  // 62: suodi.state.v1.Operation.expire_clicks:type_name -> suodi.state.v1.ExpireClicks
 	30,  // 63: suodi.state.v1.Operation.put_visitor_keys:type_name -> suodi.state.v1.PutVisitorKeys
-	134, // 64: suodi.state.v1.Operation.remind_live:type_name -> suodi.state.v1.RemindLive
-	138, // 65: suodi.state.v1.Operation.renew_live_secret:type_name -> suodi.state.v1.RenewLiveSecret
-	135, // 66: suodi.state.v1.Operation.put_week_picture:type_name -> suodi.state.v1.PutWeekPicture
-	136, // 67: suodi.state.v1.Operation.put_group_members:type_name -> suodi.state.v1.PutGroupMembers
-	13,  // 68: suodi.state.v1.Operation.put_acme:type_name -> suodi.state.v1.PutAcme
-	15,  // 69: suodi.state.v1.Operation.put_acme_account:type_name -> suodi.state.v1.PutAcmeAccount
-	18,  // 70: suodi.state.v1.Operation.put_certificate:type_name -> suodi.state.v1.PutCertificate
-	19,  // 71: suodi.state.v1.Operation.delete_certificate:type_name -> suodi.state.v1.DeleteCertificate
-	20,  // 72: suodi.state.v1.Operation.renew_certificate:type_name -> suodi.state.v1.RenewCertificate
-	21,  // 73: suodi.state.v1.Operation.note_order:type_name -> suodi.state.v1.NoteOrder
-	22,  // 74: suodi.state.v1.Operation.put_challenge:type_name -> suodi.state.v1.PutChallenge
-	23,  // 75: suodi.state.v1.Operation.store_certificate:type_name -> suodi.state.v1.StoreCertificate
-	10,  // 76: suodi.state.v1.Operation.note_edges:type_name -> suodi.state.v1.NoteEdges
-	11,  // 77: suodi.state.v1.Operation.forget_edge:type_name -> suodi.state.v1.ForgetEdge
-	74,  // 78: suodi.state.v1.Operation.put_user:type_name -> suodi.state.v1.PutUser
-	75,  // 79: suodi.state.v1.Operation.remove_user:type_name -> suodi.state.v1.RemoveUser
-	78,  // 80: suodi.state.v1.Operation.put_space:type_name -> suodi.state.v1.PutSpace
-	79,  // 81: suodi.state.v1.Operation.delete_space:type_name -> suodi.state.v1.DeleteSpace
-	80,  // 82: suodi.state.v1.Operation.put_invitation:type_name -> suodi.state.v1.PutInvitation
-	81,  // 83: suodi.state.v1.Operation.delete_invitation:type_name -> suodi.state.v1.DeleteInvitation
-	82,  // 84: suodi.state.v1.Operation.put_session:type_name -> suodi.state.v1.PutSession
-	83,  // 85: suodi.state.v1.Operation.end_sessions:type_name -> suodi.state.v1.EndSessions
-	84,  // 86: suodi.state.v1.Operation.put_provider:type_name -> suodi.state.v1.PutProvider
-	85,  // 87: suodi.state.v1.Operation.delete_provider:type_name -> suodi.state.v1.DeleteProvider
-	86,  // 88: suodi.state.v1.Operation.put_mail:type_name -> suodi.state.v1.PutMail
-	76,  // 89: suodi.state.v1.Operation.put_report:type_name -> suodi.state.v1.PutReport
-	77,  // 90: suodi.state.v1.Operation.delete_report:type_name -> suodi.state.v1.DeleteReport
-	57,  // 91: suodi.state.v1.Operation.delete_filter:type_name -> suodi.state.v1.DeleteFilter
-	63,  // 92: suodi.state.v1.Operation.put_campaign:type_name -> suodi.state.v1.PutCampaign
-	64,  // 93: suodi.state.v1.Operation.delete_campaign:type_name -> suodi.state.v1.DeleteCampaign
-	68,  // 94: suodi.state.v1.Operation.add_sales:type_name -> suodi.state.v1.AddSales
-	65,  // 95: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
-	66,  // 96: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
-	67,  // 97: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
-	199, // 98: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
-	200, // 99: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
-	69,  // 100: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
-	70,  // 101: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
-	71,  // 102: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
-	72,  // 103: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
-	73,  // 104: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
-	137, // 105: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
-	9,   // 106: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
-	12,  // 107: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	213, // 108: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
-	14,  // 109: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
-	17,  // 110: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	213, // 111: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	213, // 112: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
-	17,  // 113: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	214, // 114: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
-	26,  // 115: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
-	25,  // 116: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	215, // 117: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	215, // 118: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
-	28,  // 119: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	215, // 120: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
-	153, // 121: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
-	153, // 122: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	213, // 123: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	213, // 124: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	213, // 125: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
-	153, // 126: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	213, // 127: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	167, // 128: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	213, // 129: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	216, // 130: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	213, // 131: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	213, // 132: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	213, // 133: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
-	45,  // 134: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
-	46,  // 135: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	213, // 136: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
-	45,  // 137: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
-	46,  // 138: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	213, // 139: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	213, // 140: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	190, // 141: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	192, // 142: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	194, // 143: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	194, // 144: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	191, // 145: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	213, // 146: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	213, // 147: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	174, // 148: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	213, // 149: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	175, // 150: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	197, // 151: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	213, // 152: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	213, // 153: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	203, // 154: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	213, // 155: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	213, // 156: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	212, // 157: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	213, // 158: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	213, // 159: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
-	145, // 160: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	217, // 161: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
-	4,   // 162: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	207, // 163: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	208, // 164: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	213, // 165: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	213, // 166: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	213, // 167: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	210, // 168: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	177, // 169: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	213, // 170: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	213, // 171: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	185, // 172: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	213, // 173: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	213, // 174: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	184, // 175: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	213, // 176: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	213, // 177: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	186, // 178: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	175, // 179: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	181, // 180: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	213, // 181: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	213, // 182: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
-	183, // 183: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	213, // 184: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	218, // 185: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
-	91,  // 186: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	188, // 187: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
-	0,   // 188: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
-	96,  // 189: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
-	97,  // 190: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
-	153, // 191: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	213, // 192: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
-	2,   // 193: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
-	101, // 194: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	213, // 195: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	219, // 196: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	220, // 197: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
-	107, // 198: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
-	108, // 199: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
-	153, // 200: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
-	118, // 201: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
-	119, // 202: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
-	117, // 203: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
-	126, // 204: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	213, // 205: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	213, // 206: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
-	126, // 207: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	213, // 208: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	124, // 209: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
-	123, // 210: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	213, // 211: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	126, // 212: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
-	140, // 213: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	213, // 214: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	213, // 215: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
-	148, // 216: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
-	148, // 217: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
-	145, // 218: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	213, // 219: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	145, // 220: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
-	143, // 221: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
-	147, // 222: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
-	146, // 223: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
-	142, // 224: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
-	150, // 225: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
-	1,   // 226: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	213, // 227: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
-	153, // 228: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	216, // 229: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	168, // 230: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	193, // 231: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
-	151, // 232: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	221, // 233: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	215, // 234: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
-	2,   // 235: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
-	152, // 236: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	222, // 237: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	160, // 238: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	161, // 239: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	162, // 240: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	164, // 241: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	165, // 242: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	166, // 243: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
-	158, // 244: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
-	156, // 245: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	201, // 246: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
-	157, // 247: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	159, // 248: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	163, // 249: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	222, // 250: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	169, // 251: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	46,  // 252: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	213, // 253: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 254: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	46,  // 255: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	174, // 256: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	176, // 257: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	178, // 258: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	179, // 259: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	180, // 260: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	178, // 261: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	182, // 262: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	178, // 263: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	178, // 264: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	6,   // 265: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	213, // 266: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	188, // 267: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	213, // 268: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	213, // 269: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	194, // 270: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	149, // 271: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	198, // 272: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	213, // 273: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	213, // 274: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	202, // 275: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	209, // 276: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	211, // 277: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	278, // [278:278] is the sub-list for method output_type
-	278, // [278:278] is the sub-list for method input_type
-	278, // [278:278] is the sub-list for extension type_name
-	278, // [278:278] is the sub-list for extension extendee
-	0,   // [0:278] is the sub-list for field type_name
+	137, // 64: suodi.state.v1.Operation.remind_live:type_name -> suodi.state.v1.RemindLive
+	141, // 65: suodi.state.v1.Operation.renew_live_secret:type_name -> suodi.state.v1.RenewLiveSecret
+	138, // 66: suodi.state.v1.Operation.put_week_picture:type_name -> suodi.state.v1.PutWeekPicture
+	139, // 67: suodi.state.v1.Operation.put_group_members:type_name -> suodi.state.v1.PutGroupMembers
+	86,  // 68: suodi.state.v1.Operation.put_applicant:type_name -> suodi.state.v1.PutApplicant
+	87,  // 69: suodi.state.v1.Operation.delete_applicant:type_name -> suodi.state.v1.DeleteApplicant
+	13,  // 70: suodi.state.v1.Operation.put_acme:type_name -> suodi.state.v1.PutAcme
+	15,  // 71: suodi.state.v1.Operation.put_acme_account:type_name -> suodi.state.v1.PutAcmeAccount
+	18,  // 72: suodi.state.v1.Operation.put_certificate:type_name -> suodi.state.v1.PutCertificate
+	19,  // 73: suodi.state.v1.Operation.delete_certificate:type_name -> suodi.state.v1.DeleteCertificate
+	20,  // 74: suodi.state.v1.Operation.renew_certificate:type_name -> suodi.state.v1.RenewCertificate
+	21,  // 75: suodi.state.v1.Operation.note_order:type_name -> suodi.state.v1.NoteOrder
+	22,  // 76: suodi.state.v1.Operation.put_challenge:type_name -> suodi.state.v1.PutChallenge
+	23,  // 77: suodi.state.v1.Operation.store_certificate:type_name -> suodi.state.v1.StoreCertificate
+	10,  // 78: suodi.state.v1.Operation.note_edges:type_name -> suodi.state.v1.NoteEdges
+	11,  // 79: suodi.state.v1.Operation.forget_edge:type_name -> suodi.state.v1.ForgetEdge
+	74,  // 80: suodi.state.v1.Operation.put_user:type_name -> suodi.state.v1.PutUser
+	75,  // 81: suodi.state.v1.Operation.remove_user:type_name -> suodi.state.v1.RemoveUser
+	78,  // 82: suodi.state.v1.Operation.put_space:type_name -> suodi.state.v1.PutSpace
+	79,  // 83: suodi.state.v1.Operation.delete_space:type_name -> suodi.state.v1.DeleteSpace
+	80,  // 84: suodi.state.v1.Operation.put_invitation:type_name -> suodi.state.v1.PutInvitation
+	81,  // 85: suodi.state.v1.Operation.delete_invitation:type_name -> suodi.state.v1.DeleteInvitation
+	82,  // 86: suodi.state.v1.Operation.put_session:type_name -> suodi.state.v1.PutSession
+	83,  // 87: suodi.state.v1.Operation.end_sessions:type_name -> suodi.state.v1.EndSessions
+	84,  // 88: suodi.state.v1.Operation.put_provider:type_name -> suodi.state.v1.PutProvider
+	85,  // 89: suodi.state.v1.Operation.delete_provider:type_name -> suodi.state.v1.DeleteProvider
+	89,  // 90: suodi.state.v1.Operation.put_mail:type_name -> suodi.state.v1.PutMail
+	76,  // 91: suodi.state.v1.Operation.put_report:type_name -> suodi.state.v1.PutReport
+	77,  // 92: suodi.state.v1.Operation.delete_report:type_name -> suodi.state.v1.DeleteReport
+	57,  // 93: suodi.state.v1.Operation.delete_filter:type_name -> suodi.state.v1.DeleteFilter
+	63,  // 94: suodi.state.v1.Operation.put_campaign:type_name -> suodi.state.v1.PutCampaign
+	64,  // 95: suodi.state.v1.Operation.delete_campaign:type_name -> suodi.state.v1.DeleteCampaign
+	68,  // 96: suodi.state.v1.Operation.add_sales:type_name -> suodi.state.v1.AddSales
+	65,  // 97: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
+	66,  // 98: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
+	67,  // 99: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
+	202, // 100: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
+	203, // 101: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
+	69,  // 102: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
+	70,  // 103: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
+	71,  // 104: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
+	72,  // 105: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
+	73,  // 106: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
+	140, // 107: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
+	9,   // 108: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
+	12,  // 109: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
+	216, // 110: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	14,  // 111: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
+	17,  // 112: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
+	216, // 113: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	216, // 114: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	17,  // 115: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
+	217, // 116: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	26,  // 117: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
+	25,  // 118: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
+	218, // 119: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	218, // 120: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	28,  // 121: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
+	218, // 122: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	156, // 123: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
+	156, // 124: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
+	216, // 125: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	216, // 126: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	216, // 127: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	156, // 128: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
+	216, // 129: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	170, // 130: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	216, // 131: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	219, // 132: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	216, // 133: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	216, // 134: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	216, // 135: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	45,  // 136: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
+	46,  // 137: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
+	216, // 138: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	45,  // 139: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
+	46,  // 140: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
+	216, // 141: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	216, // 142: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	193, // 143: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	195, // 144: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	197, // 145: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	197, // 146: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	194, // 147: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	216, // 148: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	216, // 149: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	177, // 150: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	216, // 151: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	178, // 152: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	200, // 153: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	216, // 154: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	216, // 155: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	206, // 156: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	216, // 157: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	216, // 158: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	215, // 159: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	216, // 160: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	216, // 161: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	148, // 162: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
+	220, // 163: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	4,   // 164: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
+	210, // 165: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	211, // 166: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	216, // 167: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	216, // 168: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	216, // 169: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	213, // 170: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	180, // 171: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	216, // 172: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	216, // 173: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	188, // 174: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	216, // 175: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	216, // 176: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	187, // 177: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	216, // 178: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	216, // 179: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	189, // 180: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	178, // 181: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	184, // 182: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	216, // 183: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	216, // 184: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	88,  // 185: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
+	216, // 186: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	183, // 187: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	186, // 188: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	216, // 189: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	221, // 190: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	94,  // 191: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
+	191, // 192: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	0,   // 193: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
+	99,  // 194: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
+	100, // 195: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
+	156, // 196: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
+	216, // 197: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	2,   // 198: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
+	104, // 199: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
+	216, // 200: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	222, // 201: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	223, // 202: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	110, // 203: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
+	111, // 204: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
+	156, // 205: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
+	121, // 206: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
+	122, // 207: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
+	120, // 208: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
+	129, // 209: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	216, // 210: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	216, // 211: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	129, // 212: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	216, // 213: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	127, // 214: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
+	126, // 215: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
+	216, // 216: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	129, // 217: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
+	143, // 218: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
+	216, // 219: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	216, // 220: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	151, // 221: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
+	151, // 222: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
+	148, // 223: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
+	216, // 224: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	148, // 225: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
+	146, // 226: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
+	150, // 227: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
+	149, // 228: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
+	145, // 229: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
+	153, // 230: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
+	1,   // 231: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
+	216, // 232: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	156, // 233: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
+	219, // 234: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	171, // 235: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	196, // 236: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	154, // 237: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
+	224, // 238: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	218, // 239: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	2,   // 240: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
+	155, // 241: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
+	225, // 242: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	163, // 243: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	164, // 244: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	165, // 245: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	167, // 246: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	168, // 247: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	169, // 248: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	161, // 249: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
+	159, // 250: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
+	204, // 251: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	160, // 252: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
+	162, // 253: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	166, // 254: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	225, // 255: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	172, // 256: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	46,  // 257: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	216, // 258: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 259: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	46,  // 260: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	177, // 261: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	179, // 262: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	181, // 263: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	182, // 264: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	183, // 265: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	181, // 266: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	185, // 267: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	181, // 268: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	181, // 269: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	6,   // 270: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	216, // 271: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	191, // 272: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	216, // 273: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	216, // 274: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	197, // 275: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	152, // 276: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	201, // 277: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	216, // 278: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	216, // 279: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	205, // 280: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	212, // 281: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	214, // 282: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	283, // [283:283] is the sub-list for method output_type
+	283, // [283:283] is the sub-list for method input_type
+	283, // [283:283] is the sub-list for extension type_name
+	283, // [283:283] is the sub-list for extension extendee
+	0,   // [0:283] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -19758,6 +20033,8 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_RenewLiveSecret)(nil),
 		(*Operation_PutWeekPicture)(nil),
 		(*Operation_PutGroupMembers)(nil),
+		(*Operation_PutApplicant)(nil),
+		(*Operation_DeleteApplicant)(nil),
 		(*Operation_PutAcme)(nil),
 		(*Operation_PutAcmeAccount)(nil),
 		(*Operation_PutCertificate)(nil),
@@ -19797,7 +20074,7 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_SettleCommissions)(nil),
 		(*Operation_PostToGroup)(nil),
 	}
-	file_state_statepb_state_proto_msgTypes[171].OneofWrappers = []any{
+	file_state_statepb_state_proto_msgTypes[174].OneofWrappers = []any{
 		(*Session_Token)(nil),
 		(*Session_User)(nil),
 	}
@@ -19807,7 +20084,7 @@ func file_state_statepb_state_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   208,
+			NumMessages:   211,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

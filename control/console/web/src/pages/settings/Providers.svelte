@@ -13,6 +13,7 @@
 	import { common } from '../../text/common';
 	import { escapeControls } from '../../text/format';
 	import { idOf } from '../../text/id';
+	import Applicants from './Applicants.svelte';
 	import DeleteDialog from './DeleteDialog.svelte';
 	import Mail from './Mail.svelte';
 	import { providerWords as p } from './providerWords';
@@ -98,10 +99,11 @@
 
 <SettingsList title={p().title} add={p().add} rows={providers} {error} none={p().none} noneHow={p().noneHow} key={(one: Provider) => one.name} onadd={() => edit(null)}>
 	{#snippet row(one: Provider)}
-		<div><strong>{escapeControls(one.title || one.name)}</strong><p class="second">{escapeControls(one.issuer || one.header || '')}{one.only ? ` · ${p().onlyShort}` : ''}</p></div>
+		<div><strong>{escapeControls(one.title || one.name)}</strong><p class="second">{escapeControls(one.issuer || one.header || '')}{one.only ? ` · ${p().onlyShort}` : ''}</p>{#if one.needs_approval}<p class="second">{p().needsApproval}</p>{/if}</div>
 		<Button label={`${w().change} ${one.name}`} onclick={() => edit(one)}>{w().change}</Button>
 	{/snippet}
 </SettingsList>
+<Applicants />
 <Mail />
 
 {#if edited !== undefined}
