@@ -16,6 +16,7 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import Editor from './Editor.svelte';
+	import { hereDocument } from '../../text/quote';
 	import Guard from './Guard.svelte';
 	import History from './History.svelte';
 	import Lists from './Lists.svelte';
@@ -151,7 +152,7 @@
 	}
 
 	async function copyCommand() {
-		if (await copy(`suodi filter push - --canary 5% <<'EOF'\n${rules?.text?.trimEnd() ?? ''}\nEOF\n`)) {
+		if (await copy(`suodi filter push - --canary 5% ${hereDocument(rules?.text?.trimEnd() ?? '')}`)) {
 			toasts.show(common().copied);
 		}
 	}
