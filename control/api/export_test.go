@@ -20,3 +20,19 @@ func TestExportTrailers(t *testing.T) {
 		}
 	}
 }
+
+// Slugs that a spreadsheet would calculate are left out of other services' tables, where they cannot be escaped.
+func TestExportFormulaSlugs(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	for _, slug := range []string{"=1+1", "-1+1", "@team"} {
+		n.do("POST", "/v1/links", `{"slug":"`+slug+`","url":"https://example.org/"}`).want(201)
+	}
+	for _, format := range []string{"shlink-csv", "yourls-csv"} {
+		got := n.do("GET", "/v1/exports?format="+format, "").want(200)
+		body, omitted := string(got.body), got.trailer.Get("Suodi-Omitted")
+		if strings.Contains(body, "1+1") || !strings.Contains(body, "@team") || omitted != "2" {
+			t.Errorf("%s omits %q links: %s", format, omitted, body)
+		}
+	}
+}

@@ -79,6 +79,12 @@ func (w *Writer) unsupportedReason(l *link.Link) string {
 	return w.misfitSlug(l)
 }
 
+// computes reports whether a spreadsheet would calculate or call something for a slug. Other services would take an
+// apostrophe for a part of the slug, so it cannot be escaped. A sign before a mere name, as in @team, does no harm.
+func computes(slug string) bool {
+	return formula.MatchString(slug) && strings.ContainsAny(slug[1:], "(|!+*^&")
+}
+
 // misfitSlug says why a format cannot represent a link's path.
 func (w *Writer) misfitSlug(l *link.Link) string {
 	holdsPrefix := w.format == NetlifyRules && (strings.HasSuffix(l.URL, "/") || l.Forward.Fixed) || w.format == CloudflareCSV && l.Slug != "*"
@@ -93,7 +99,7 @@ func (w *Writer) misfitSlug(l *link.Link) string {
 		return "has a space in its slug"
 	case w.format == ApacheMap && (strings.ContainsAny(string(l.Slug[len(l.Slug)-1:]), mapSeparators) || strings.ContainsAny(string(l.Slug[:1]), strayMarks)):
 		return "begins or ends with a separator"
-	case w.format == YOURLSCSV && formula.MatchString(string(l.Slug)) && strings.ContainsAny(string(l.Slug), "(|!"): // =x does no harm
+	case (w.format == YOURLSCSV || w.format == ShlinkCSV) && computes(string(l.Slug)):
 		return "has a slug that a spreadsheet would run as a formula"
 	case (w.format == ApacheMap || w.format == NetlifyRules) && strings.ContainsAny(l.URL[len(l.URL)-1:], strayMarks):
 		return "has a destination that ends with a separator"
