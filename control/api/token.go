@@ -81,6 +81,9 @@ type TokenFields struct {
 
 // token returns the token that the fields describe, without id and hash.
 func (f *TokenFields) token(d *catalog.Checker, now time.Time) (*statepb.Token, error) {
+	if _, wrong := link.CleanText("name", f.Name, 100); wrong != nil {
+		return nil, wrong
+	}
 	t := &statepb.Token{Name: f.Name, Scopes: f.Scopes, Rate: f.Rate, Burst: uint32(f.Burst)}
 	if len(f.Scopes) == 0 {
 		t.Scopes = names([]auth.Scope{auth.LinksRead, auth.LinksWrite})

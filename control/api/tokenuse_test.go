@@ -262,3 +262,12 @@ func TestExactNames(t *testing.T) {
 	n.do("PUT", "/v1/platforms/newapp", platform).want(200)
 	n.do("PUT", "/v1/platforms/newapp", platform, "If-Match", "*").want(200)
 }
+
+// A token's name is shown in terminals and logs, so it has no control characters.
+func TestTokenNameIsText(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	for _, name := range []string{`a\nb`, `a\u001b[2J`} {
+		n.do("POST", "/v1/tokens", `{"name":"`+name+`"}`).problem(422, "name")
+	}
+}
