@@ -1,9 +1,11 @@
 package table_test
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"sync"
@@ -119,6 +121,9 @@ func TestKilledAtEveryWrite(t *testing.T) {
 	for _, k := range c.copies {
 		tab := open(t, table.Config{Dir: k.dir})
 		got := stateOf(tab)
+		if !tab.Complete() {
+			t.Errorf("killed at %q after %d: no link is served", k.step, k.acked)
+		}
 		want, known := c.states[got.Revision.Index]
 		if !known || got.Revision.Index < k.acked || got.Links != len(want) || len(got.Entries) != len(want) {
 			t.Errorf("killed at %q after %d: %+v\nwant %+v", k.step, k.acked, got, want)
@@ -145,4 +150,32 @@ func TestKilledAtEveryWrite(t *testing.T) {
 	if compactions < 5 {
 		t.Errorf("%d compactions; want at least 5", compactions)
 	}
+}
+
+// A process that is killed in the middle of a write has lost nothing that it acknowledged, so it serves
+// its links. A frame that only seems to be torn, because its length is damaged, is a loss.
+func TestKilledWithinAWrite(t *testing.T) {
+	t.Parallel()
+	dir, log, _ := history(t)
+	expect := func(what, dir string, complete bool) {
+		t.Helper()
+		tab := open(t, table.Config{Dir: dir})
+		if _, found := tab.Lookup(key("a")); found != complete || tab.Complete() != complete {
+			t.Errorf("%s: a link is found: %t; the table is complete: %t", what, found, tab.Complete())
+		}
+		closeTable(t, tab)
+	}
+	start := logHeader
+	for _, end := range frames(log) {
+		for _, cut := range []int{start + 3, start + 8, start + 20, start + 50, end - 1} {
+			expect(fmt.Sprint("torn at ", cut), withLog(t, dir, log[:cut]), true)
+		}
+		damaged := bytes.Clone(log)
+		damaged[start+2] ^= 1
+		expect(fmt.Sprint("a longer frame at ", start), withLog(t, dir, damaged), false)
+		start = end
+	}
+	begun := withLog(t, dir, log)
+	check(t, os.WriteFile(filepath.Join(begun, "changes-0000000000000009.log"), nil, 0o600))
+	expect("a new log without a header", begun, true)
 }

@@ -79,17 +79,21 @@ func (l *loaded) replay(d *directory, logs []uint64, config Config) {
 			_ = l.log.close() // it was read only
 		}
 		l.log = next
-		if reason := next.replay(c.replay); reason != nil {
-			config.Logger.Warn("changes end early, fetching the rest from the feed", "file", d.logPath(g), "reason", reason)
-			l.notComplete(next.lastSkipped())
-			break
+		reason := next.replay(c.replay)
+		if reason == nil {
+			continue
 		}
+		config.Logger.Warn("changes end early, fetching the rest from the feed", "file", d.logPath(g), "reason", reason)
+		if !errors.Is(reason, errTorn) { // a torn change was never applied, so the table is merely stale
+			l.notComplete(next.lastSkipped())
+		}
+		break
 	}
 	last := generation
 	if l.log != nil {
 		last = l.log.generation
 	}
-	if l.log == nil || last+1 < l.next && !l.endedInInstall(d, logs, last) { // every segment is created with a log
+	if l.log == nil || last+1 < l.next && !l.endedBeforeSegment(d, logs, last) { // every segment is created with a log
 		l.notComplete(link.Revision{})
 	}
 	for _, g := range logs {
@@ -100,15 +104,20 @@ func (l *loaded) replay(d *directory, logs []uint64, config Config) {
 	l.resume(d, config)
 }
 
-// endedInInstall reports whether the only log after the last one read is that of a snapshot whose
-// segment was never installed, because the process ended. Then nothing is lost.
-func (l *loaded) endedInInstall(d *directory, logs []uint64, last uint64) bool {
+// endedBeforeSegment reports whether the only log after the last one read was never used, because
+// the process ended before it wrote the log's header, or before it installed the snapshot that the log
+// belongs to. Then nothing is lost.
+func (l *loaded) endedBeforeSegment(d *directory, logs []uint64, last uint64) bool {
 	later := logs[slices.Index(logs, last)+1:]
-	if len(l.damaged) > 0 || len(later) != 1 || checkSize(d.logPath(later[0]), logHeader) != nil {
+	if len(l.damaged) > 0 || len(later) != 1 {
 		return false
 	}
+	path := d.logPath(later[0])
+	if checkSize(path, 0) == nil {
+		return true
+	}
 	_, err := os.Stat(d.file(snapshotName))
-	return err == nil
+	return err == nil && checkSize(path, logHeader) == nil
 }
 
 // notComplete records that the table once held more, up to a revision; zero:

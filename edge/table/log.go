@@ -185,16 +185,22 @@ func (l *logFile) cut() error {
 	return err
 }
 
-var errChecksum = damage("frame fails its checksum")
+var (
+	errChecksum = damage("frame fails its checksum")
+	errCutOff   = damage("change is cut off")
+	// errTorn means that the log ends within a change, as when the process is killed while writing it.
+	errTorn = errors.New("the last change was not written completely")
+)
 
 // readFrame returns the next payload, in the buffer; io.EOF at the end.
 func readFrame(r io.Reader, buffer *[]byte) ([]byte, error) {
 	var head [frameSize]byte
-	if n, err := io.ReadFull(r, head[:]); err != nil {
-		if n == 0 && errors.Is(err, io.EOF) {
-			return nil, io.EOF
-		}
-		return nil, damage("the frame's header is cut off")
+	_, err := io.ReadFull(r, head[:])
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return nil, errTorn
+	}
+	if err != nil {
+		return nil, err
 	}
 	n := int(binary.LittleEndian.Uint32(head[:]))
 	if n > maxPayload {
@@ -204,13 +210,27 @@ func readFrame(r io.Reader, buffer *[]byte) ([]byte, error) {
 		*buffer = make([]byte, n+n/2)
 	}
 	payload := (*buffer)[:n]
-	if _, err := io.ReadFull(r, payload); err != nil {
-		return nil, damage("torn frame")
+	read, err := io.ReadFull(r, payload)
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return nil, shortFrame(payload[:read])
+	}
+	if err != nil {
+		return nil, err
 	}
 	if crc32.Checksum(payload, castagnoli) != binary.LittleEndian.Uint32(head[4:]) {
 		return nil, errChecksum
 	}
 	return payload, nil
+}
+
+// shortFrame returns the error for a frame that reaches past the end of its file. The checksum does
+// not cover its length, but a change tells its own: if it ends within the file, the frame's is damaged.
+func shortFrame(payload []byte) error {
+	var c change
+	if errors.Is(c.decode(payload), errCutOff) {
+		return errTorn
+	}
+	return damage("frame is longer than its change")
 }
 
 // append writes a change at the end. After a failure nothing more can be
@@ -266,8 +286,11 @@ func (c *change) appendTo(b []byte) []byte {
 // decode reads a change, which shares the memory of b.
 func (c *change) decode(b []byte) error {
 	le := binary.LittleEndian
+	if len(b) > 0 && b[0] != changeDelta && b[0] != changeBucket {
+		return damage("unknown kind of change")
+	}
 	if len(b) < changeSize {
-		return damage("invalid change length: %d bytes", len(b))
+		return errCutOff
 	}
 	*c = change{
 		kind: b[0], bucket: le.Uint16(b[2:]),
@@ -280,13 +303,13 @@ func (c *change) decode(b []byte) error {
 	for range count {
 		e, left, ok := readEntry(rest)
 		if !ok {
-			return damage("change is cut off")
+			return errCutOff
 		}
 		c.entries = append(c.entries, e)
 		rest = left
 	}
-	if len(rest) > 0 || c.kind != changeDelta && c.kind != changeBucket {
-		return damage("unknown kind of change")
+	if len(rest) > 0 {
+		return damage("%d bytes follow the change", len(rest))
 	}
 	return nil
 }
