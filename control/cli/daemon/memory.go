@@ -27,6 +27,9 @@ const (
 	heapCheckInterval = 15 * time.Second
 	quietHeap         = 16 << 20
 	releaseHeap       = 64 << 20
+	// surgeCheckInterval is how often the GC target is lowered between two checks: one large
+	// request can multiply the live heap within a second.
+	surgeCheckInterval = 100 * time.Millisecond
 )
 
 // heapKeeper bounds the memory that a node holds but does not use.
@@ -47,8 +50,17 @@ func (k *heapKeeper) look(live, allocated uint64) (growth int, release bool) {
 		garbage *= 2
 	}
 	k.allocated = allocated
-	return int(min(heapGrowth, max(minHeapGrowth, garbage*100/max(1, live)))), release
+	return growthFor(garbage, live), release
 }
+
+// growthFor returns the GC target, in percent, that lets a live heap collect so many bytes of garbage.
+func growthFor(garbage, live uint64) int {
+	return int(min(heapGrowth, max(minHeapGrowth, garbage*100/max(1, live))))
+}
+
+// duringSurge returns the GC target between two checks: that of the last one, unless the heap has
+// grown so much that it would allow more garbage than a busy node may have.
+func duringSurge(growth int, live uint64) int { return min(growth, growthFor(2*maxGarbage, live)) }
 
 // keepHeap applies the decisions of a heapKeeper until the returned function is called. The GC
 // target is left alone if GOGC is set.
@@ -63,16 +75,22 @@ func keepHeap(c *command.Line) (stop func()) {
 		defer close(done)
 		ticker := time.NewTicker(heapCheckInterval)
 		defer ticker.Stop()
-		keeper, now := heapKeeper{}, heapGrowth
+		surges := time.NewTicker(surgeCheckInterval)
+		defer surges.Stop()
+		keeper, checked, now := heapKeeper{}, heapGrowth, heapGrowth
 		samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 		for {
+			release := false
 			select {
 			case <-ticker.C:
+				metrics.Read(samples)
+				checked, release = keeper.look(samples[0].Value.Uint64(), samples[1].Value.Uint64())
+			case <-surges.C:
+				metrics.Read(samples)
 			case <-ctx.Done():
 				return
 			}
-			metrics.Read(samples)
-			growth, release := keeper.look(samples[0].Value.Uint64(), samples[1].Value.Uint64())
+			growth := duringSurge(checked, samples[0].Value.Uint64())
 			if growth != now && !given {
 				debug.SetGCPercent(growth)
 				now = growth

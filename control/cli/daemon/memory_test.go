@@ -31,3 +31,17 @@ func TestHeapKeeper(t *testing.T) {
 		}
 	}
 }
+
+// A heap that grows between two checks does not take three times its size.
+func TestHeapSurge(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		checked int
+		live    uint64 // megabytes
+		want    int
+	}{{heapGrowth, 30, heapGrowth}, {heapGrowth, 160, 80}, {64, 100, 64}, {heapGrowth, 1000, minHeapGrowth}} {
+		if got := duringSurge(test.checked, test.live<<20); got != test.want {
+			t.Errorf("a target of %d%% becomes %d%% at %d MB, want %d%%", test.checked, got, test.live, test.want)
+		}
+	}
+}
