@@ -14,6 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"suodi/control/cli/filters"
+	"suodi/control/cli/output"
 	"suodi/wasm/abi"
 	"suodi/wasm/guest"
 	"suodi/wasm/meter"
@@ -49,7 +50,7 @@ func isProject(folder string) bool {
 func (all *declaration) readFilter(path string) error {
 	source, err := filters.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s has not been built yet; run `suodi filter build %s`", path, filepath.Dir(path))
+		return fmt.Errorf("%s has not been built yet; run `suodi filter build %s`", path, output.ShellQuote(filepath.Dir(path)))
 	}
 	if err != nil {
 		return err

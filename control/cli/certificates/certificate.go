@@ -234,7 +234,7 @@ func renewCommand(c *command.Line) *cobra.Command {
 			if _, err := command.Send(cmd.Context(), c, (*client.Client).RenewCertificate, client.RenewCertificateRequest{Name: args[0]}); err != nil {
 				return err
 			}
-			c.Say("started the order; `suodi certificate show %s` shows its progress", args[0])
+			c.Say("started the order; `suodi certificate show %s` shows its progress", output.ShellQuote(args[0]))
 			return nil
 		},
 	}

@@ -62,7 +62,7 @@ become two by mistake.`,
 			if c.JSON {
 				return c.WriteJSON(map[string]any{"cluster": id, "data": config.Dir, "voters": config.Voters})
 			}
-			c.Say("created cluster %s in %s; it accepts changes once it has %d voters: run `suodi serve --data %s`, then let the other nodes join", id, config.Dir, config.Voters, config.Dir)
+			c.Say("created cluster %s in %s; it accepts changes once it has %d voters: run `suodi serve --data %s`, then let the other nodes join", id, config.Dir, config.Voters, output.ShellQuote(config.Dir))
 			return nil
 		},
 	}
@@ -324,7 +324,7 @@ func printRestored(c *command.Line, got cluster.Restored, data, how string) erro
 		return c.WriteJSON(map[string]any{"cluster": got.ClusterID, "epoch": got.Epoch, "index": got.Index, "term": got.Term, "node": got.NodeID, "data": data})
 	}
 	c.Say("%s cluster %s as node %s in %s, epoch %d; run `suodi serve --data %s`, then let other nodes join with empty data folders",
-		how, got.ClusterID, got.NodeID, data, got.Epoch, data)
+		how, got.ClusterID, got.NodeID, data, got.Epoch, output.ShellQuote(data))
 	return nil
 }
 

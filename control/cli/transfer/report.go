@@ -61,7 +61,7 @@ func (m *importing) finish(job *client.ImportJob, err error) error {
 		begun := m.lost || isStopped(err)
 		err = m.Explain(err)
 		if begun && m.hash != "" && !m.request.DryRun {
-			return fmt.Errorf("%w (to continue where the import stopped: suodi import %s --resume)", err, m.name)
+			return fmt.Errorf("%w (to continue where the import stopped: %s)", err, m.resumeCommand())
 		}
 		return err
 	}
@@ -94,7 +94,12 @@ func (m *importing) interrupted() error {
 	case m.hash == "":
 		return errors.New("interrupted; some rows have already been imported: import the file again with --on-conflict skip")
 	}
-	return fmt.Errorf("interrupted; continue with: suodi import %s --resume", m.name)
+	return fmt.Errorf("interrupted; continue with: %s", m.resumeCommand())
+}
+
+// resumeCommand returns the command that continues the import, for a shell.
+func (m *importing) resumeCommand() string {
+	return "suodi import " + output.ShellQuote(m.name) + " --resume"
 }
 
 // report prints the result of an import.
