@@ -2,6 +2,7 @@ package qr
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"image"
@@ -145,24 +146,56 @@ func (f format) read(data []byte, limits Limits) (picture image.Image, err error
 func (f format) cost(data []byte, model color.Model) int64 {
 	switch f.name {
 	case "JPEG":
-		if progressive(data) {
-			return 4*4 + 4 // four components' coefficients of 32 bits, and the planes
-		}
-		return 4
+		return jpegCost(data, model)
 	case "GIF":
 		return 1
 	case "WebP":
 		return 9 // NRGBA, transforms, alpha
 	}
+	return pngCost(data, model)
+}
+
+func jpegCost(data []byte, model color.Model) int64 {
+	cost := int64(4) // the planes
+	if model == color.CMYKModel || model == color.RGBAModel {
+		cost += 4 // they are copied into another picture
+	}
+	if progressive(data) {
+		cost += 4 * 4 // four components' coefficients of 32 bits
+	}
+	return cost
+}
+
+// pngCost is twice the size of a pixel, because interlaced pictures are decoded in parts and then merged.
+func pngCost(data []byte, model color.Model) int64 {
+	growth := int64(1)
+	if hasTransparentColor(data) { // gray is then decoded as RGBA, although the header's model is gray
+		growth = 4
+	}
 	switch model {
 	case color.GrayModel:
-		return 2 // twice for interlaced ones
+		return 2 * growth
+	case color.Gray16Model:
+		return 4 * growth
 	case color.RGBA64Model, color.NRGBA64Model:
 		return 16
-	case color.Gray16Model:
-		return 4
 	}
 	return 8
+}
+
+// hasTransparentColor reports whether a PNG has a tRNS chunk before its pixels.
+func hasTransparentColor(data []byte) bool {
+	const signature, framing = 8, 12 // a chunk has a length, a type and a checksum
+	for at := int64(signature); at+framing <= int64(len(data)); {
+		switch string(data[at+4 : at+8]) {
+		case "tRNS":
+			return true
+		case "IDAT":
+			return false
+		}
+		at += framing + int64(binary.BigEndian.Uint32(data[at:]))
+	}
+	return false
 }
 
 // progressive reports whether a JPEG keeps its coefficients in memory: its frame
