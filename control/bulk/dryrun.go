@@ -3,71 +3,12 @@ package bulk
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"slices"
-	"sync"
 
-	"google.golang.org/protobuf/proto"
-
-	"suodi/control/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
-
-// dryRunLinks are the links that the rows of a dry run would have created or changed.
-type dryRunLinks struct {
-	mu    sync.Mutex
-	links map[link.Key]dryRunLink
-}
-
-type dryRunLink struct {
-	sum [sha256.Size]byte // of its new version
-	url string
-}
-
-// destination returns where a link of the file would lead, "" if it would do more than that.
-func (t *dryRunLinks) destination(key link.Key) (url string, known bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	made, known := t.links[key]
-	return made.url, known
-}
-
-// meet returns the match of a row, taking earlier rows of the file into account, and records the
-// link that it would create or change.
-func (t *dryRunLinks) meet(r raftstore.Reader, row *statepb.Link, conflict statepb.Conflict) (state.ImportMatch, error) {
-	key := link.Key{Domain: link.Domain(row.GetDomain()), Slug: link.Slug(row.GetSlug())}
-	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(row)
-	if err != nil {
-		return 0, err
-	}
-	sum := sha256.Sum256(data)
-	found, err := state.Meet(r, row)
-	if err != nil {
-		return found, err
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	before, exists := t.links[key]
-	switch {
-	case exists && before.sum == sum:
-		return state.MatchEqual, nil
-	case exists:
-		found = state.MatchOther
-	}
-	if found == state.MatchNone || found == state.MatchOther && conflict == statepb.Conflict_CONFLICT_UPDATE {
-		if t.links == nil {
-			t.links = map[link.Key]dryRunLink{}
-		}
-		made := dryRunLink{sum: sum}
-		if onlyLeads(state.ToLink(row, link.Revision{})) {
-			made.url = row.GetUrl()
-		}
-		t.links[key] = made
-	}
-	return found, nil
-}
 
 // maxSamples is how many rows a dry run shows as the links they would become.
 const maxSamples = 20

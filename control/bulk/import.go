@@ -89,6 +89,7 @@ func (j *Jobs) Import(ctx context.Context, in Import) (*Job, error) {
 		return nil, err
 	}
 	defer j.local.remove(job)
+	defer job.tried.forget()
 	m := &importRun{run: job, file: &countedFile{File: in.File, hash: sha256.New(), job: job}, conflict: in.Conflict, template: in.Template, tags: in.Tags}
 	var err error
 	in.Options.Zone, in.Options.Size = in.Links.TimeZones(), in.Size
