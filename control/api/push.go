@@ -124,6 +124,7 @@ func (s *service) pushFilter(ctx context.Context, in *pushFilterInput) (*created
 // admit compiles a rule set, or takes a module as uploaded, and validates it as edges do.
 func (s *service) admit(ctx context.Context, in *pushFilterInput) (*pushed, error) {
 	p := &pushed{}
+	var options meter.Options
 	switch kind, _, _ := mime.ParseMediaType(in.ContentType); kind {
 	case "application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml":
 		if len(in.RawBody) > rules.MaxSource {
@@ -139,11 +140,12 @@ func (s *service) admit(ctx context.Context, in *pushFilterInput) (*pushed, erro
 		p.module, p.source, p.warnings = p.set.Module.Wasm, in.RawBody, mistakeDetails(p.set.Module.Warnings)
 	case "application/wasm":
 		p.module = in.RawBody
+		options.Limits.Weight = meter.UploadWeight
 	default:
 		return nil, problem(http.StatusUnsupportedMediaType,
 			fmt.Sprintf("Content-Type is %q; send a rule set as application/yaml or a module as application/wasm", in.ContentType))
 	}
-	module, err := meter.Admit(p.module, meter.Options{})
+	module, err := meter.Admit(p.module, options)
 	if err != nil {
 		return nil, admitProblem(err)
 	}

@@ -99,3 +99,27 @@ func TestBudgetCompileTime(t *testing.T) {
 		})
 	}
 }
+
+// A long function takes gigabytes to compile. Uploads are refused; modules that are stored stay usable.
+func TestWeight(t *testing.T) {
+	t.Parallel()
+	upload := meter.Options{Limits: meter.Limits{Weight: meter.UploadWeight}}
+	for _, test := range []struct {
+		name    string
+		code    []byte
+		refused bool
+	}{
+		{"many simple instructions", repeat(390_000, 0x67), false},
+		{"too many of them", repeat(410_000, 0x67), true},
+		{"too many loads", repeat(41_000, 0x28, 0, 0), true},
+	} {
+		module := filter(join([]byte{0x20, 0}, test.code, []byte{0xad})).encode()
+		_, err := meter.Admit(module, upload)
+		if refused := err != nil && strings.Contains(err.Error(), "split the function"); refused != test.refused {
+			t.Errorf("%s: %v", test.name, err)
+		}
+		if _, err := meter.Admit(module, meter.Options{}); err != nil {
+			t.Errorf("%s, stored: %v", test.name, err)
+		}
+	}
+}

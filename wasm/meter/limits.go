@@ -1,5 +1,10 @@
 package meter
 
+import "math"
+
+// UploadWeight is the Limits.Weight for new modules from users: compiling takes some 200 MB at most.
+const UploadWeight = 400_000
+
 // Limits bounds what a module may contain, and so the cost of admitting, compiling and
 // instantiating it. A zero field means its default.
 type Limits struct {
@@ -14,6 +19,7 @@ type Limits struct {
 	Nesting       int // nested control structures; 4,096
 	LoopNesting   int // nested loops; 32
 	Work          int // the compiler's work on all functions, in units of some 2 ns; 3,000,000,000 (our largest rule sets take half)
+	Weight        int // instructions of one function, where those that cost more than one unit of fuel count ten times; no limit
 	Tables        int // tables; 8
 	TableElements int // elements of all tables together, also after growing; 65,536
 	Elements      int // elements in all element segments together; 65,536
@@ -67,6 +73,7 @@ func (l Limits) withDefaults() Limits {
 	l.Nesting = orDefault(l.Nesting, 4_096)
 	l.LoopNesting = orDefault(l.LoopNesting, 32)
 	l.Work = orDefault(l.Work, 3_000_000_000)
+	l.Weight = orDefault(l.Weight, math.MaxInt)
 	l.Tables = orDefault(l.Tables, 8)
 	l.TableElements = orDefault(l.TableElements, 65_536)
 	l.Elements = orDefault(l.Elements, 65_536)

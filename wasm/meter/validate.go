@@ -47,6 +47,8 @@ type function struct {
 	deepest  int // nesting of loops
 	depth    int // current nesting of loops
 	passed   int // values that control structures and branches carry
+
+	weight int // what the compiler's memory depends on, see weigh
 }
 
 // validate checks every function's code and plans its metering.
@@ -72,6 +74,7 @@ func (f *function) body(kind signature) plan {
 	f.locals, f.stack, f.frames, f.most = f.locals[:0], f.stack[:0], f.frames[:0], 0
 	f.regions, f.cuts, f.dead, f.scratched = f.regions[:0], f.cuts[:0], false, false
 	f.branches, f.loops, f.widest, f.deepest, f.depth, f.passed = 0, 0, 0, 0, 0, 0
+	f.weight = 0
 	for _, t := range []byte(kind.params) {
 		f.locals = append(f.locals, valueType(t))
 	}
@@ -89,6 +92,9 @@ func (f *function) body(kind signature) plan {
 	}
 	f.m.instructions += count
 	f.account()
+	if f.weight > f.m.limits.Weight {
+		f.r.fail("too large to compile in little memory: split the function")
+	}
 	// The compiler gives each value that outlives a call its own place in the frame, so
 	// long functions have large frames; an eighth of their instructions accounts for
 	// that.
@@ -108,6 +114,17 @@ func (f *function) account() {
 	f.m.work += 8*blocks*blocks + f.loops*carried*carried*(f.deepest+2) + 100*f.passed
 	if f.m.work > f.m.limits.Work {
 		f.r.fail("too complex to compile quickly: use smaller functions with fewer locals and loops")
+	}
+}
+
+// weigh adds an instruction to the function's weight, in units of some 500 bytes that wazero's
+// compiler holds until the function is done. Instructions that cost more fuel than the simplest come
+// with checks, such as of bounds, which take ten times as much.
+func (f *function) weigh(in *instruction) {
+	if in.cost > 1 {
+		f.weight += 10
+	} else {
+		f.weight++
 	}
 }
 
@@ -138,6 +155,7 @@ func (f *function) instruction() {
 		f.prefixed(at, op)
 		return
 	}
+	f.weigh(in)
 	switch in.immediate {
 	case immediateSpecial:
 		if op < opLocalGet {
@@ -187,6 +205,7 @@ func (f *function) prefixed(at int, op byte) {
 		return
 	}
 	in := &prefixed[sub]
+	f.weigh(in)
 	f.effect(at, in)
 	f.spend(int64(in.cost))
 	if in.immediate == immediateSpecial {
