@@ -104,6 +104,23 @@ func TestChangedKey(t *testing.T) {
 	}
 }
 
+// A key restores only up to the moment when it was replaced.
+func TestChainEndsWithItsKey(t *testing.T) {
+	t.Parallel()
+	store, old, next := folder(t.TempDir()), newKey(t), newKey(t)
+	chain := Chain{Full: file(full, day(5), 1, 0, 10)}
+	for i, key := range []*age.X25519Identity{old, old, next, next} {
+		f := file(changes, day(4-i), 1, uint64(11+i), uint64(11+i))
+		if err := put(t.Context(), store, key, f.name(), func(io.Writer) error { return nil }); err != nil {
+			t.Fatal(err)
+		}
+		chain.Changes = append(chain.Changes, f)
+	}
+	if got := chain.ForKey(t.Context(), store, old).Until(); !got.Equal(day(3)) {
+		t.Errorf("the old key restores until %s, want %s", got, day(3))
+	}
+}
+
 // lying is a store that keeps less of a file than it says.
 type lying struct {
 	folder

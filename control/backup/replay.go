@@ -12,6 +12,7 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
+	"sort"
 	"strings"
 	"time"
 
@@ -133,6 +134,15 @@ func open(ctx context.Context, store Store, key *age.X25519Identity, f File, rea
 // TryKey returns ErrKey if a file was encrypted with another key. It reads only the file's beginning.
 func TryKey(ctx context.Context, store Store, key *age.X25519Identity, f File) error {
 	return open(ctx, store, key, f, func(io.Reader) error { return nil })
+}
+
+// ForKey returns the chain without the changes that were written after a key was replaced by another.
+func (c Chain) ForKey(ctx context.Context, store Store, key *age.X25519Identity) Chain {
+	hasOtherKey := func(i int) bool { return errors.Is(TryKey(ctx, store, key, c.Changes[i]), ErrKey) }
+	if len(c.Changes) > 0 && hasOtherKey(len(c.Changes)-1) {
+		c.Changes = c.Changes[:sort.Search(len(c.Changes), hasOtherKey)]
+	}
+	return c
 }
 
 func readAll(r io.Reader) error {

@@ -199,6 +199,9 @@ func (b *backups) list(ctx context.Context) (all []listedBackup, err error) {
 		full := chain.Full
 		err := backup.TryKey(ctx, b.store, b.key, full)
 		otherKey := errors.Is(err, backup.ErrKey)
+		if !otherKey {
+			chain = chain.ForKey(ctx, b.store, b.key)
+		}
 		all = append(all, listedBackup{
 			At: full.At, Until: chain.Until(), Epoch: full.Epoch, Bytes: full.Size,
 			Checked: full.Checked, Compared: full.Compared, OtherKey: otherKey, Unreadable: err != nil && !otherKey,
