@@ -36,6 +36,7 @@ var (
 	keyFormat        = []byte("\x00format")
 	keyState         = []byte("\x00state")
 	keySettled       = []byte("\x00settled")
+	keyErased        = []byte("\x00erased")
 	keyConfiguration = []byte("\x00configuration")
 )
 
@@ -189,6 +190,7 @@ func (ds *databases) open(dir string, create bool) (*database, error) {
 			disk.failed(err)
 			ds.logger.background(err)
 		}},
+		MaxManifestFileSize:         maxManifest,
 		MemTableSize:                ds.memTableSize,
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       32,   // each compaction rewrites much of what lies below; Bloom filters tell where to look

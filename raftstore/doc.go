@@ -36,6 +36,8 @@
 //	                      once "state" is ahead
 //	0x00 "configuration"  u64 index of the newest committed configuration,
 //	                      then the output of raft.EncodeConfiguration
+//	0x00 "erased"         u64 index up to which EraseState has cleaned these
+//	                      files; absent: none
 //	0x01 key              the user's value
 //
 // "state" is written in the batch of every entry, so that the state is either

@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"context"
 	"io"
 
 	"github.com/hashicorp/go-hclog"
@@ -96,3 +97,8 @@ func (p *PendingWrites) Tick() (age int)   { return p.tick() }
 
 // Severity returns the level at which an error of the Raft library is logged.
 func Severity(msg string, args ...any) string { return severity(hclog.Error, msg, args).String() }
+
+// CompactAll brings the whole state into Pebble's lowest level.
+func (s *Store) CompactAll(ctx context.Context) error {
+	return s.databases.current.pebble.Compact(ctx, []byte{metaPrefix}, []byte{userPrefix + 1}, false)
+}

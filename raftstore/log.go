@@ -90,6 +90,8 @@ type logStore struct {
 	// writeError is why the last entries or snapshot that the node was sent could
 	// not be written; nil: they were.
 	writeError watch[error]
+	// reading is held, shared, during every read of raft.db while the store runs; see zeroPages.
+	reading sync.RWMutex
 
 	mu        sync.RWMutex
 	slots     [logCacheSlots]*raft.Log // the entry with index i is in slot i % logCacheSlots
@@ -97,8 +99,17 @@ type logStore struct {
 	bytes     int64                    // of the cached entries
 }
 
-func (l *logStore) FirstIndex() (uint64, error) { return l.bolt.FirstIndex() }
-func (l *logStore) LastIndex() (uint64, error)  { return l.bolt.LastIndex() }
+func (l *logStore) FirstIndex() (uint64, error) {
+	l.reading.RLock()
+	defer l.reading.RUnlock()
+	return l.bolt.FirstIndex()
+}
+
+func (l *logStore) LastIndex() (uint64, error) {
+	l.reading.RLock()
+	defer l.reading.RUnlock()
+	return l.bolt.LastIndex()
+}
 
 func (l *logStore) GetLog(index uint64, entry *raft.Log) error {
 	l.mu.RLock()
@@ -108,6 +119,8 @@ func (l *logStore) GetLog(index uint64, entry *raft.Log) error {
 		return nil
 	}
 	l.mu.RUnlock()
+	l.reading.RLock()
+	defer l.reading.RUnlock()
 	return l.bolt.GetLog(index, entry)
 }
 
