@@ -259,6 +259,7 @@ func (s *Server) serve(closing context.Context) {
 		keep.Node, keep.Dir, keep.Logger, keep.Registerer = s.node, s.config.Dir, s.config.Logger.With("part", "backup"), s.registry
 		keeper := backup.New(keep)
 		s.node.ReportBackupProblems(keeper.Problems)
+		s.node.KeepLogFor(keeper.Needs)
 		s.serving.Go(func() { keeper.Run(closing) })
 	}
 	if s.config.Blocklists != "" {

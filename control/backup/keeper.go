@@ -182,6 +182,12 @@ func (k *Keeper) update(change func(*known)) known {
 
 func (k *Keeper) now() known { return k.update(func(*known) {}) }
 
+// Needs reports whether this node makes the backups, and has yet to write changes up to an index.
+func (k *Keeper) Needs(index uint64) bool {
+	n := k.now()
+	return n.mine && cmp.Or(n.changes.To, n.last.To) < index
+}
+
 // files lists this cluster's files, and notes the newest, and whether changes are missing between them: this node
 // may have been restarted since, or another one made them.
 func (k *Keeper) files(ctx context.Context) ([]File, error) {

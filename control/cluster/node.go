@@ -96,6 +96,8 @@ type Node struct {
 	noRoom     atomic.Pointer[error]      // peer.ErrNoRoom with details while the leader refuses changes
 	voters     atomic.Pointer[voterCount] // nil while this node does not lead
 
+	backupsNeed atomic.Pointer[func(index uint64) bool] // see KeepLogFor
+
 	feed        *feed.Server        // for the edges connected to this node
 	clicks      feed.ClickCollector // of this node; nil: none
 	feedListens string              // the address of the feed's listener
@@ -222,6 +224,8 @@ func (n *Node) Serve() {
 	n.serving.Go(func() { n.watchDisk(ctx) })
 	n.serving.Go(func() { n.logChanges(ctx) })
 	n.serving.Go(func() { n.examine(ctx) })
+	n.serving.Go(func() { n.eraseState(ctx) })
+	n.serving.Go(func() { n.eraseLog(ctx) })
 	if n.file != nil {
 		n.serving.Go(func() { n.watchMembership(ctx) })
 	}

@@ -77,6 +77,7 @@ const (
 	eventLogVersion  = 7 // all events are logged; webhooks get those of several links at once, or several in a request
 
 	applicantVersion = 8 // people who have signed in at a provider may wait for an owner's approval
+	erasureVersion   = 8 // it is recorded when somebody was last forgotten, so that nodes erase their files
 	resetLinkVersion = 8 // links to reset a password end when the password or the address changes
 
 	PlacesVersion = 8 // campaigns and partners belong to a place, and what acts later has an author
@@ -106,6 +107,9 @@ func (a *applier) raiseClusterVersion(to *statepb.RaiseClusterVersion) (*statepb
 		if err := errors.Join(a.adoptPeople(), a.beginLabels()); err != nil {
 			return nil, err
 		}
+	}
+	if now >= PeopleVersion && now < erasureVersion && to.GetVersion() >= erasureVersion {
+		a.markForgetting() // for those who were forgotten before
 	}
 	if to.GetVersion() >= firstAuditedVersion {
 		a.audit.Entities = append(a.audit.Entities, &statepb.AuditEntity{

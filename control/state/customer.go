@@ -251,6 +251,10 @@ func (a *applier) changeCustomers(op *statepb.ChangeCustomers) (*statepb.Outcome
 	}
 	switch op.GetChange() {
 	case statepb.ChangeCustomers_CHANGE_FORGET:
+		// Even if nobody is found, the ids are in the Raft log with this command.
+		if err := a.noteForgetting(); err != nil {
+			return nil, err
+		}
 		if found, err := a.forgetCustomers(op.GetDomain(), op.GetIds(), known); err != nil || !found {
 			return refuse(statepb.Refusal_REFUSAL_NOT_FOUND, "customer with any of these ids"), err
 		}

@@ -67,6 +67,7 @@
 //	G k                       count(8) bytes(8) of cached results
 //	G c                       Cluster, the cluster's desired configuration
 //	G l                       RaiseClusterVersion, the cluster version; absent: 1
+//	G f                       rev of the last entry that forgot a person or a customer
 //	G t                       ConfirmedTime, by which things expire
 //	G m node-id               Member
 //	G r                       rev KeepTrash     how long links stay in the trash

@@ -50,6 +50,9 @@ func (a *applier) removeUser(op *statepb.RemoveUser) (*statepb.Outcome, error) {
 		}
 	}
 	if op.GetForget() {
+		if err := a.noteForgottenUser(old.User); err != nil {
+			return nil, err
+		}
 		for _, k := range old.GetLeft() {
 			a.batch.Delete(k)
 		}
