@@ -81,7 +81,7 @@ func (k *kit) awaitDiskError(ctx context.Context, p *process, want bool, do func
 	for {
 		do()
 		edge, err := k.listed(ctx, p)
-		if err == nil && strings.Contains(edge.LastError, "not on disk") == want {
+		if err == nil && strings.Contains(edge.LastError, "cannot save links") == want {
 			return nil
 		}
 		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
