@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"bytes"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -112,6 +113,10 @@ func (v *visitState) explain() {
 	e.Location = string(v.ctx.Response.Header.PeekBytes(headerLocation))
 	if v.domain != nil {
 		e.Domain = string(v.domain.name)
+	}
+	if v.record != nil {
+		_, slug, _ := bytes.Cut(v.key, []byte{0})
+		e.Link = string(slug)
 	}
 	e.Platforms, e.Facts = []string{}, map[string]any{}
 	if e.Filters == nil {

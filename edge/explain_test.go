@@ -74,3 +74,18 @@ func TestExplainWhenLeaving(t *testing.T) {
 		t.Errorf("status %d, connection closed: %t", r.StatusCode, r.Close)
 	}
 }
+
+// The control plane checks rights on the link that was found, which need not have the slug that was asked for.
+func TestExplainNamesLink(t *testing.T) {
+	t.Parallel()
+	server := newSiteWith(t, func(*edge.Config) {})
+	putChain(t, server, &feedpb.Chain{})
+	answerer := server.Replica().(feed.Answerer)
+	for asked, want := range map[string]string{"plain": "plain", "plain,": "plain", "nothing-here": ""} {
+		found, err := answerer.Explain(t.Context(), &feedpb.ExplainVisit{Domain: siteDomain, Slug: asked})
+		check(t, err)
+		if found.Link != want {
+			t.Errorf("%s: found %q; want %q", asked, found.Link, want)
+		}
+	}
+}

@@ -321,6 +321,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/domains": "get", "/v1/domains/{domain}": "get put patch", "/v1/domains/{domain}/check": "get", "/v1/domains/{domain}/files": "get",
 		"/v1/domains/{domain}/files/{path}": "get put delete", "/v1/templates": "get", "/v1/templates/{name}": "get put patch delete",
 		"/v1/shares": "get post", "/v1/shares/read": "post", "/v1/shares/{name}": "delete",
+		"/v1/shares/{name}/adopt": "post", "/v1/campaigns/{name}/adopt": "post", "/v1/partners/{name}/adopt": "post", "/v1/webhooks/{name}/adopt": "post",
 		"/v1/results": "get", "/v1/conversions": "post", "/v1/conversions/file": "post",
 		"/v1/kits": "get", "/v1/kits/export": "post", "/v1/kit-uses": "get post", "/v1/kit-uses/{name}": "delete",
 		"/v1/customers": "get", "/v1/customers/tiers": "get", "/v1/customers/limits": "put", "/v1/customers/forget": "post", "/v1/customers/merge": "post", "/v1/customers/key": "get", "/v1/customers/links": "post",

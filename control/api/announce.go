@@ -7,8 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"suodi/control/auth"
 	"suodi/control/campaign"
 	"suodi/control/link"
+	"suodi/control/search"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -26,7 +28,7 @@ type announcement struct {
 	about, kind string
 	day         int64
 	domain      link.Domain
-	tags        []string
+	campaign    *state.Campaign // that it is about; nil: none
 	// say returns what it says in English and Chinese; empty: nothing has to be said.
 	say func(context.Context) (title, english, chinese string, err error)
 }
@@ -55,9 +57,9 @@ func (s *service) announceAll(ctx context.Context) error {
 		if s.said[one.about] == one.day {
 			continue
 		}
-		title, english, chinese, failed := one.say(ctx)
-		if failed == nil && english != "" {
-			_, failed = s.backend.Propose(ctx, &statepb.Command{Actor: "system", Operations: []*statepb.Operation{one.operation(title, english, chinese)}})
+		op, failed := s.announcing(ctx, &one)
+		if op != nil {
+			_, failed = s.backend.Propose(ctx, &statepb.Command{Actor: state.SystemActor, Operations: []*statepb.Operation{op}})
 		}
 		if failed == nil || slices.Contains([]int{http.StatusNotFound, http.StatusUnprocessableEntity}, fromError(failed).Status) { // trying again would not help
 			s.said[one.about] = one.day
@@ -67,19 +69,58 @@ func (s *service) announceAll(ctx context.Context) error {
 	return err
 }
 
-func (a *announcement) operation(title, english, chinese string) *statepb.Operation {
-	return &statepb.Operation{Operation: &statepb.Operation_Announce{Announce: &statepb.Announce{
-		About: a.about, Day: a.day, Type: a.kind, Tags: a.tags, Link: &statepb.EventLink{Domain: string(a.domain), Title: title, Text: english, Chinese: chinese},
-	}}}
+// announcing returns the operation that adds an announcement's event; nil: nothing has to be said.
+func (s *service) announcing(ctx context.Context, a *announcement) (*statepb.Operation, error) {
+	title, english, chinese, err := a.say(ctx)
+	if err != nil || english == "" {
+		return nil, err
+	}
+	tags, err := s.tagsOf(ctx, a.campaign)
+	if err != nil {
+		return nil, err
+	}
+	text := &statepb.EventLink{Domain: string(a.domain), Title: title, Text: english, Chinese: chinese}
+	announce := &statepb.Announce{About: a.about, Day: a.day, Type: a.kind, Tags: tags, Link: text}
+	return &statepb.Operation{Operation: &statepb.Operation_Announce{Announce: announce}}, nil
 }
 
-// reportOn returns the report of a campaign, without a day and its text.
-func reportOn(c *statepb.Campaign) announcement {
-	one := announcement{about: "report " + c.GetName(), kind: state.EventReport, domain: link.Domain(c.GetDomain())} // of a campaign on all, only who sees all gets the report
-	if c.GetTag() != "" {
-		one.tags = []string{c.GetTag()}
+// reportOn returns the report of a campaign, without a day and its text. Of a campaign on several domains, only those
+// who see all get it.
+func reportOn(c *state.Campaign) announcement {
+	return announcement{about: "report " + c.GetName(), kind: state.EventReport, domain: link.Domain(c.OnDomain()), campaign: c}
+}
+
+// tagsOf returns the tags whose webhooks get what is said about a campaign. Anybody can choose any tag for a campaign,
+// so it counts only if the campaign's place has all the links that these webhooks are about.
+func (s *service) tagsOf(ctx context.Context, c *state.Campaign) ([]string, error) {
+	if c == nil || c.GetTag() == "" {
+		return nil, nil
 	}
-	return one
+	tags := []string{c.GetTag()}
+	if c.Reach == nil {
+		return tags, nil
+	}
+	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+		status, err := s.search.Update(state.Seen(r, nil))
+		if err == nil && status == search.Missing {
+			return s.unindexed("figures for tags")
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	query := state.LinkQuery{Tag: c.GetTag(), Domain: link.Domain(c.OnDomain())}
+	tagged, err := s.search.Find(query, search.Newest, nil, 1)
+	if err != nil {
+		return nil, err
+	}
+	query.See = c.Reach
+	own, err := s.search.Find(query, search.Newest, nil, 1)
+	if err != nil || own.Total == 0 || own.Total < tagged.Total {
+		return nil, err
+	}
+	return tags, nil
 }
 
 type sendReportInput struct {
@@ -92,23 +133,29 @@ func (s *service) sendReport(ctx context.Context, in *sendReportInput) (*changeR
 	var one announcement
 	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
 		c, err := state.GetCampaign(r, in.Name)
-		if grant := callerOf(ctx).grant; err == nil && (c == nil || !inReach(grant, grant.Change, c.Campaign)) {
+		if err != nil {
+			return err
+		}
+		if c == nil || !c.ChangeableWith(callerOf(ctx).grant) {
 			return problem(http.StatusNotFound, "there is no campaign "+in.Name)
 		}
-		if err == nil {
-			one = reportOn(c.Campaign)
+		holds, err := state.NewMandates(r, s.now()).Holds(c.Mandate())
+		if err == nil && !holds {
+			return problem(http.StatusConflict, "the reports of campaign "+in.Name+" are paused, because one of its authors can no longer see its figures; adopt it first")
 		}
+		one = reportOn(c)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 	one.about, one.day = "now "+in.Name, s.now().Unix() // seconds: each press sends it
-	title, english, chinese, err := s.sayResults(ClickFilter{Saved: in.Name}, func(*campaign.Results) bool { return true })(ctx)
+	one.say = s.sayResults(one.campaign, ClickFilter{Saved: in.Name}, func(*campaign.Results) bool { return true })
+	op, err := s.announcing(ctx, &one)
 	if err != nil {
 		return nil, err
 	}
-	return s.changeHook(ctx, newRequest(in.WriteInput, http.StatusAccepted, "POST /v1/campaigns/report", in.Name), one.operation(title, english, chinese))
+	return s.changeHook(ctx, newRequest(in.WriteInput, http.StatusAccepted, "POST /v1/campaigns/report", in.Name), op)
 }
 
 // dueToday returns what has not been announced today, on domains where it is late enough.
@@ -134,9 +181,9 @@ func (s *service) dueToday(ctx context.Context) (due []announcement, err error) 
 		for domain := range view.Domains {
 			add(s.silence(domain, zones(domain)))
 		}
-		campaigns, failed := state.Campaigns(r, "", 0, func(*statepb.Campaign) bool { return true })
+		campaigns, failed := reportingCampaigns(r, s.now())
 		for _, c := range campaigns {
-			one := reportOn(c.Campaign)
+			one := reportOn(&c)
 			local := s.now().In(zones(one.domain))
 			today, yesterday := local.Format(time.DateOnly), local.AddDate(0, 0, -1).Format(time.DateOnly)
 			begin := firstDay(&c, zones(one.domain))
@@ -150,12 +197,12 @@ func (s *service) dueToday(ctx context.Context) (due []announcement, err error) 
 				one.about = ""
 			}
 			// One without an end may be long forgotten.
-			if one.say = s.sayResults(f, func(r *campaign.Results) bool { return f.From == "" || r.Now.People+r.Before.People+r.Now.Orders > 0 }); one.about != "" {
+			if one.say = s.sayResults(&c, f, func(r *campaign.Results) bool { return f.From == "" || r.Now.People+r.Before.People+r.Now.Orders > 0 }); one.about != "" {
 				add(one)
 			}
 			if runs && c.GetGoal() != "" && local.Weekday() != time.Monday { // its report says the same
 				one.about, one.kind = "course "+c.GetName(), state.EventOffCourse
-				one.say = s.sayResults(ClickFilter{Saved: c.GetName()}, func(r *campaign.Results) bool { return r.Goal.OffCourse(len(r.Days)) })
+				one.say = s.sayResults(&c, ClickFilter{Saved: c.GetName()}, func(r *campaign.Results) bool { return r.Goal.OffCourse(len(r.Days)) })
 				add(one)
 			}
 		}
@@ -164,16 +211,38 @@ func (s *service) dueToday(ctx context.Context) (due []announcement, err error) 
 	return due, err
 }
 
-// sayResults returns a function that says the results for a filter, if they are worth it.
-func (s *service) sayResults(f ClickFilter, worth func(*campaign.Results) bool) func(context.Context) (string, string, string, error) {
+// reportingCampaigns returns the campaigns whose reports and alarms are not paused.
+func reportingCampaigns(r raftstore.Reader, now time.Time) ([]state.Campaign, error) {
+	all, err := state.Campaigns(r, "", 0, func(*state.Campaign) bool { return true })
+	if err != nil {
+		return nil, err
+	}
+	mandates := state.NewMandates(r, now)
+	var reporting []state.Campaign
+	for _, c := range all {
+		holds, err := mandates.Holds(c.Mandate())
+		if err != nil {
+			return nil, err
+		}
+		if holds {
+			reporting = append(reporting, c)
+		}
+	}
+	return reporting, nil
+}
+
+// sayResults returns a function that says a campaign's results for a filter, if they are worth it. They have nothing
+// from outside its place, whoever has them sent.
+func (s *service) sayResults(c *state.Campaign, f ClickFilter, worth func(*campaign.Results) bool) func(context.Context) (string, string, string, error) {
+	reader := viewer{grant: auth.Viewing(c.Reach), given: c.GetName()}
 	return func(ctx context.Context) (title, english, chinese string, err error) {
-		results, err := s.resultsOf(ctx, f)
+		results, err := s.resultsOf(ctx, reader, f)
 		if err != nil || !worth(results) {
 			return "", "", "", err
 		}
 		page := s.resultsPage(f)
 		err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
-			shared, locked, err := s.sharedPage(ctx, r, f)
+			shared, locked, err := s.sharedPage(r, reader, f)
 			if shared != "" && !locked { // whoever reads it in a chat may have neither an account nor a password
 				page = shared
 			}

@@ -77,6 +77,8 @@ func (s *service) authorize(mux *http.ServeMux, needs map[string]need, next http
 			writeProblem(w, r, http.StatusForbidden, "your role does not allow this; ask an owner for a different one")
 		case !n.has(grant):
 			writeProblem(w, r, http.StatusForbidden, "the token lacks the scope "+n.lacking()+"; use a token that has it")
+		case grant.Space != "":
+			writeProblem(w, r, http.StatusForbidden, "the token is limited to the space "+grant.Space+", but this affects other links too; use a token without that limit")
 		default:
 			writeProblem(w, r, http.StatusForbidden, "the token is limited to "+strings.Join(grant.Domains, ", ")+", but this affects all domains; use a token without that limit")
 		}
@@ -149,11 +151,7 @@ func (s *service) keepToLinks(ctx huma.Context, domain link.Domain) error {
 	})
 	need := scopeOf[ctx.Operation().OperationID]
 	if err == nil && found && !sees && need.posted {
-		weeks, wrong := s.weeksFor(ctx.Context())
-		err = wrong
-		if sees = slices.ContainsFunc(weeks, func(w weekBody) bool { return w.Domain == domain && w.Slug == slug }); sees {
-			ctx.Context().Value(callerKey{}).(*caller).grant.See = nil // for this request, which is about this link alone
-		}
+		sees, err = s.isPosted(ctx.Context(), key)
 	}
 	switch {
 	case err != nil || !found:

@@ -38,13 +38,15 @@ type CampaignFields struct {
 type campaignBody struct {
 	Name string `json:"name"`
 	CampaignFields
-	CreatedBy string `json:"created_by" doc:"Id of the user or token that created it."`
+	Place     campaignPlaceBody `json:"place" doc:"Where it belongs, which is fixed when it is created. Its figures are those of that place, whoever looks at them."`
+	Orphaned  bool              `json:"orphaned,omitempty" doc:"Its reports, alarms and shared pages are paused, because whoever created or last changed it can no longer see its place. They go on once somebody adopts it."`
+	CreatedBy string            `json:"created_by" doc:"Id of the user or token that created it."`
 	Changed
 }
 
 type listCampaignsOutput struct {
 	Body struct {
-		Campaigns  []campaignBody `json:"campaigns" doc:"Campaigns whose links you can see, sorted by name."`
+		Campaigns  []campaignBody `json:"campaigns" doc:"Campaigns whose whole place you can see, sorted by name."`
 		NextCursor string         `json:"next_cursor,omitempty" doc:"Cursor for the next page; absent on the last."`
 	}
 }
@@ -52,14 +54,14 @@ type listCampaignsOutput struct {
 func (s *service) campaigns(to *operations) {
 	register(to, operation("list-campaigns", http.MethodGet, "/v1/campaigns", "List the campaigns", "campaigns"), s.listCampaigns)
 	get := func(ctx context.Context, in *NamePath) (*output[campaignBody], error) {
-		grant := callerOf(ctx).grant
-		return getOne(s, "campaign", func(r raftstore.Reader, name string) (*state.Campaign, error) {
+		find := func(r raftstore.Reader, name string) (*judged[state.Campaign], error) {
 			c, err := state.GetCampaign(r, name)
-			if c != nil && !inReach(grant, grant.See, c.Campaign) {
-				c = nil
+			if c == nil || !c.VisibleWith(callerOf(ctx).grant) {
+				return nil, err
 			}
-			return c, err
-		}, showCampaign)(ctx, in)
+			return judge(state.NewMandates(r, s.now()), c)
+		}
+		return getOne(s, "campaign", find, showCampaign)(ctx, in)
 	}
 	register(to, operation("get-campaign", http.MethodGet, "/v1/campaigns/{name}", "Show a campaign", "campaigns"), get)
 	put := operation("put-campaign", http.MethodPut, "/v1/campaigns/{name}", "Create a campaign, or replace the one with this name", "campaigns")
@@ -73,7 +75,7 @@ func (s *service) campaigns(to *operations) {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteCampaign{DeleteCampaign: &statepb.DeleteCampaign{Name: name, Expected: expected}}}
 	})
 	register(to, remove, func(ctx context.Context, in *deleteInput) (*changeResult, error) {
-		if err := s.mayChangeCampaign(ctx, in.Name); err != nil {
+		if _, err := s.changeableCampaign(ctx, in.Name); err != nil {
 			return nil, err
 		}
 		return drop(ctx, in)
@@ -81,43 +83,92 @@ func (s *service) campaigns(to *operations) {
 	send := operation("send-campaign-report", http.MethodPost, "/v1/campaigns/{name}/report", "Send a campaign's report now to the webhooks that receive it every Monday", "campaigns")
 	send.DefaultStatus = http.StatusAccepted
 	register(to, send, s.sendReport)
-}
-
-// inReach reports whether a campaign is among those of a reach: like a link, it has a domain, a space and
-// somebody who made it.
-func inReach(grant auth.Grant, reach *auth.Reach, c *statepb.Campaign) bool {
-	return (len(grant.Domains) == 0 || c.GetDomain() != "" && grant.Reaches(c.GetDomain())) && reach.Has(c.GetDomain(), c.GetSpace(), c.GetCreatedBy())
+	register(to, adoption("campaign", "Adopt a campaign, so that its reports, alarms and shared pages go on with your rights"), adoptOne(s, s.adoptCampaign, get))
 }
 
 func (s *service) listCampaigns(ctx context.Context, in *ObjectPage) (*listCampaignsOutput, error) {
 	grant := callerOf(ctx).grant
-	return listPage(s, func(r raftstore.Reader, after string, limit int) ([]state.Campaign, error) {
-		return state.Campaigns(r, after, limit, func(c *statepb.Campaign) bool { return inReach(grant, grant.See, c) })
-	}, showCampaign, func(out *listCampaignsOutput) (*[]campaignBody, *string) {
-		return &out.Body.Campaigns, &out.Body.NextCursor
-	})(ctx, in)
-}
-
-func showCampaign(view *catalog.View, c *state.Campaign) (campaignBody, error) {
-	return campaignBody{c.GetName(), CampaignFields{
-		c.GetTitle(), c.GetTag(), c.GetUtmCampaign(), c.GetSpace(), c.GetLinks(), c.GetDomain(), c.GetStart(), c.GetEnd(), c.GetGoal(), c.GetTarget(), c.GetCompare(),
-	}, c.GetCreatedBy(), changed(view.Actors, c, c.Revision)}, nil
-}
-
-// mayChangeCampaign returns an error if there is a campaign of the name that the caller may not change.
-func (s *service) mayChangeCampaign(ctx context.Context, name string) error {
-	grant := callerOf(ctx).grant
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
-		c, err := state.GetCampaign(r, name)
-		if c != nil && !inReach(grant, grant.Change, c.Campaign) {
-			err = problem(http.StatusForbidden, "campaign "+name+" belongs to somebody else; choose another name")
+	page := func(r raftstore.Reader, after string, limit int) ([]judged[state.Campaign], error) {
+		some, err := state.Campaigns(r, after, limit, func(c *state.Campaign) bool { return c.VisibleWith(grant) })
+		if err != nil {
+			return nil, err
 		}
+		return judgeAll(state.NewMandates(r, s.now()), some)
+	}
+	fields := func(out *listCampaignsOutput) (*[]campaignBody, *string) {
+		return &out.Body.Campaigns, &out.Body.NextCursor
+	}
+	return listPage(s, page, showCampaign, fields)(ctx, in)
+}
+
+func showCampaign(view *catalog.View, found *judged[state.Campaign]) (campaignBody, error) {
+	c := found.object
+	return campaignBody{
+		Name: c.GetName(),
+		CampaignFields: CampaignFields{
+			Title: c.GetTitle(), Tag: c.GetTag(), UTMCampaign: c.GetUtmCampaign(), Space: c.GetSpace(), Links: c.GetLinks(),
+			Domain: c.GetDomain(), Start: c.GetStart(), End: c.GetEnd(), Goal: c.GetGoal(), Target: c.GetTarget(), Compare: c.GetCompare(),
+		},
+		Place:     showPlace(c.Reach),
+		Orphaned:  found.orphaned,
+		CreatedBy: c.GetCreatedBy(),
+		Changed:   changed(view.Actors, c, c.Revision),
+	}, nil
+}
+
+// changeableCampaign returns the campaign of a name, nil if there is none, and an error if the caller may not change it.
+func (s *service) changeableCampaign(ctx context.Context, name string) (c *state.Campaign, err error) {
+	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		c, err = state.GetCampaign(r, name)
 		return err
 	})
+	if c != nil && !c.ChangeableWith(callerOf(ctx).grant) {
+		return nil, problem(http.StatusForbidden, "campaign "+name+" belongs to somebody else; choose another name")
+	}
+	return c, err
+}
+
+func (s *service) adoptCampaign(ctx context.Context, r raftstore.Reader, name string) ([]*statepb.Adopt, error) {
+	c, err := state.GetCampaign(r, name)
+	if err != nil {
+		return nil, err
+	}
+	who := callerOf(ctx)
+	if c == nil || !c.VisibleWith(who.grant) {
+		return nil, problem(http.StatusNotFound, "there is no campaign "+name)
+	}
+	if !c.ChangeableWith(who.grant) || !who.holder.CanAdopt(c.Mandate()) {
+		return nil, errCannotAdopt
+	}
+	return []*statepb.Adopt{{Kind: "campaign", Name: name}}, nil
+}
+
+// checkCampaignPlace refuses a domain or a space that is outside a campaign's place, or for a new one outside the
+// caller's own.
+func (s *service) checkCampaignPlace(ctx context.Context, old *state.Campaign, named auth.Place) error {
+	checker, err := s.checker(ctx, true)
+	if err != nil {
+		return err
+	}
+	if old == nil {
+		return checker.CheckCampaignPlace(named)
+	}
+	if named.Domain == old.GetDomain() && named.Space == old.GetSpace() {
+		return nil
+	}
+	const fixed = "is outside the place of this campaign, which was fixed when it was created; create another campaign there"
+	if old.Reach.Intersect(auth.NewReach(auth.Place{Domain: named.Domain})).IsEmpty() {
+		return fieldProblem(http.StatusConflict, "domain", named.Domain, fixed)
+	}
+	if old.Reach.Intersect(auth.NewReach(named)).IsEmpty() {
+		return fieldProblem(http.StatusConflict, "space", named.Space, fixed)
+	}
+	return nil
 }
 
 func (s *service) putCampaign(ctx context.Context, in *putInput[CampaignFields], expected *feedpb.Revision) (*statepb.Operation, error) {
-	if err := s.mayChangeCampaign(ctx, in.Name); err != nil {
+	old, err := s.changeableCampaign(ctx, in.Name)
+	if err != nil {
 		return nil, err
 	}
 	f, grant := &in.Body, callerOf(ctx).grant
@@ -143,6 +194,9 @@ func (s *service) putCampaign(ctx context.Context, in *putInput[CampaignFields],
 		if f.Domain = string(domain); grant.Permit(f.Domain) != nil {
 			return nil, grant.Permit(f.Domain)
 		}
+	}
+	if err := s.checkCampaignPlace(ctx, old, auth.Place{Domain: f.Domain, Space: f.Space}); err != nil {
+		return nil, err
 	}
 	links := make([]string, len(f.Links))
 	for i, name := range f.Links {
@@ -190,18 +244,10 @@ func firstDay(c *state.Campaign, zone *time.Location) string {
 	return c.GetStart()
 }
 
-// ofCampaign returns the filter for the links and days of the campaign that f names. What f says itself
-// overrides that.
-func (f ClickFilter) ofCampaign(r raftstore.Reader, now time.Time, view *catalog.View, grant auth.Grant) (ClickFilter, error) {
-	c, err := state.GetCampaign(r, f.Saved)
-	if err != nil {
-		return f, err
-	}
-	if c == nil || !inReach(grant, grant.See, c.Campaign) {
-		return f, problem(http.StatusNotFound, "there is no campaign "+f.Saved)
-	}
+// ofCampaign returns the filter for the links and days of a campaign. What f says itself overrides that.
+func (f ClickFilter) ofCampaign(r raftstore.Reader, now time.Time, view *catalog.View, c *state.Campaign) (ClickFilter, error) {
 	chosen := f.Links
-	f.Saved, f.Tag, f.Space, f.Links, f.Domain = "", c.GetTag(), c.GetSpace(), c.GetLinks(), c.GetDomain()
+	f.Saved, f.Tag, f.Space, f.Links, f.Domain = "", c.GetTag(), c.GetSpace(), c.GetLinks(), c.OnDomain()
 	for _, name := range chosen {
 		if len(c.GetLinks()) > 0 && !slices.ContainsFunc(c.GetLinks(), func(saved string) bool { return saved == name || isNow(r, saved, name) }) {
 			return f, queryProblem("link", name, "is not a link of this campaign")

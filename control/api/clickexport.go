@@ -33,7 +33,7 @@ func (s *service) clickExports(to *operations) {
 
 func (s *service) exportClicks(ctx context.Context, in *exportClicksInput) (*huma.StreamResponse, error) {
 	var asked *clicksAsked
-	err := s.askAnything(ctx, in.ClickFilter, func(r raftstore.Reader, a *clicksAsked) error {
+	err := s.askAnything(ctx, viewerOf(ctx), in.ClickFilter, func(r raftstore.Reader, a *clicksAsked) error {
 		if in.Missing {
 			return problem(http.StatusUnprocessableEntity, "visits to missing slugs are only counted, not listed: leave out missing=true")
 		}

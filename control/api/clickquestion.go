@@ -58,7 +58,8 @@ type clicksAsked struct {
 
 // ask returns the question for a filter, limited to the domains of a grant. now is by the cluster's
 // clock.
-func (f ClickFilter) ask(now time.Time, r raftstore.Reader, view *catalog.View, grant auth.Grant) (*clicksAsked, error) {
+func (f ClickFilter) ask(now time.Time, r raftstore.Reader, view *catalog.View, who viewer) (*clicksAsked, error) {
+	grant := who.grant
 	given := 0
 	for _, is := range []bool{f.Slug != "", f.Tag != "", f.Space != "", len(f.Links) > 0 && f.Saved == "", f.Saved != "", f.Missing} {
 		if is {
@@ -69,10 +70,14 @@ func (f ClickFilter) ask(now time.Time, r raftstore.Reader, view *catalog.View, 
 		return nil, problem(http.StatusUnprocessableEntity, "slug, tag, space, link, saved and missing cannot be used together; choose one")
 	}
 	if f.Saved != "" {
-		var err error
-		if f, err = f.ofCampaign(r, now, view, grant); err != nil {
+		saved, err := who.campaign(r, f.Saved)
+		if err != nil {
 			return nil, err
 		}
+		if f, err = f.ofCampaign(r, now, view, saved); err != nil {
+			return nil, err
+		}
+		grant = grant.Within(saved.Reach)
 	}
 	filter, err := f.filter()
 	if err != nil {
@@ -114,7 +119,7 @@ func (f ClickFilter) ask(now time.Time, r raftstore.Reader, view *catalog.View, 
 		asked.Aliases = true
 		return asked, asked.addLink(r, link.Key{Domain: domains[0], Slug: slug}, grant)
 	case len(f.Links) > 0:
-		err = asked.addNamed(r, f.Links, state.LinkQuery{Tag: f.Tag, Space: f.Space, Domain: link.Domain(f.Domain)}, grant)
+		err = asked.addNamed(r, f.Links, state.LinkQuery{Tag: f.Tag, Space: f.Space, Domain: link.Domain(f.Domain), See: grant.See}, grant)
 	case f.Tag != "", f.Space != "", grant.See != nil:
 		asked.links = &state.LinkQuery{Tag: f.Tag, Space: f.Space, Domain: link.Domain(f.Domain), Within: grant.Domains, See: grant.See}
 	default:

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"suodi/control/auth"
 	"suodi/control/catalog"
 	"suodi/control/feed"
 	"suodi/control/feed/feedpb"
@@ -30,7 +31,7 @@ type createConversionInput struct {
 		Name     string    `json:"name,omitempty" maxLength:"200" doc:"What the customer did, such as order or sign-up."`
 		Value    float64   `json:"value,omitempty" minimum:"0" doc:"Its value, such as 29.90."`
 		Currency string    `json:"currency,omitempty" maxLength:"3" doc:"Currency of the value, such as EUR. Values in different currencies are never added together."`
-		Order    string    `json:"order,omitempty" maxLength:"200" doc:"Order number. On each domain an order counts once, however often it is reported; without a number, every report counts."`
+		Order    string    `json:"order,omitempty" maxLength:"200" doc:"Order number. On each domain an order counts once, however often it is reported, or once in each space if the token is limited to one; without a number, every report counts."`
 		Refunded float64   `json:"refunded,omitempty" minimum:"0" doc:"Total amount of the order that has been refunded so far."`
 		Domain   string    `json:"domain,omitempty" maxLength:"253" doc:"Domain of the short links, for orders without a click; default: the default domain."`
 		At       time.Time `json:"at,omitzero" doc:"Time of the order; default: now."`
@@ -41,7 +42,8 @@ type createConversionInput struct {
 type conversionOutput struct {
 	Status int
 	Body   struct {
-		Known bool `json:"known" doc:"Whether the order had already been reported. It still counts only once."`
+		Known   bool   `json:"known" doc:"Whether the order had already been reported. It still counts only once."`
+		Ignored string `json:"ignored,omitempty" doc:"Why the report changed nothing: its number belongs to an order of another space. Absent: it was used."`
 	}
 }
 
@@ -89,11 +91,41 @@ func (s *service) checkSale(ctx context.Context, view *catalog.View, key []byte,
 	if wrong != nil {
 		return nil, wrong
 	}
-	return sale, callerOf(ctx).grant.OfEditedDomains().Permit(sale.GetDomain())
+	return sale, s.permitSale(ctx, sale)
 }
 
-func addSales(all ...*feedpb.Sale) *statepb.Operation {
-	return &statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: &statepb.AddSales{Sales: all}}}
+// permitSale refuses an order that is not the caller's to report. Orders are for those who may change all links of
+// their domain, or, with a token that is limited to a space, all links of that space.
+func (s *service) permitSale(ctx context.Context, sale *feedpb.Sale) error {
+	grant := callerOf(ctx).grant
+	if grant.Space == "" {
+		return grant.OfEditedDomains().Permit(sale.GetDomain())
+	}
+	if err := grant.Permit(sale.GetDomain()); err != nil {
+		return err
+	}
+	if !grant.Changeable().Has(sale.GetDomain(), grant.Space, "") {
+		return &auth.PlaceError{Field: "space", Value: grant.Space}
+	}
+	if len(sale.GetClick()) == 0 {
+		return nil
+	}
+	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+		space, _, err := state.SpaceOfClick(r, sale.GetClick())
+		if err == nil && space != grant.Space {
+			return link.Refuse("click", "", "is a click on a link outside the token's space", "report it with a token for that link")
+		}
+		return err
+	})
+}
+
+// foreignOrder says why a report was not used.
+const foreignOrder = "an order with this number came through a link in another space, so this report changed nothing; give each shop a token that is limited to its space"
+
+// addSales returns the operation with which the caller reports orders.
+func addSales(ctx context.Context, all ...*feedpb.Sale) *statepb.Operation {
+	report := &statepb.AddSales{Sales: all, Space: callerOf(ctx).grant.Space}
+	return &statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: report}}
 }
 
 func (s *service) createConversion(ctx context.Context, in *createConversionInput) (*conversionOutput, error) {
@@ -112,13 +144,16 @@ func (s *service) createConversion(ctx context.Context, in *createConversionInpu
 	if err != nil {
 		return nil, err
 	}
-	done, w, err := s.change(ctx, newRequest(in.WriteInput, http.StatusCreated, "POST /v1/conversions", string(in.RawBody)), addSales(sale))
+	done, w, err := s.change(ctx, newRequest(in.WriteInput, http.StatusCreated, "POST /v1/conversions", string(in.RawBody)), addSales(ctx, sale))
 	if err != nil {
 		return nil, err
 	}
 	out := &conversionOutput{Status: w.Status}
 	if out.Body.Known = done.GetFound(); out.Body.Known {
 		out.Status = http.StatusOK
+	}
+	if len(done.GetForeign()) > 0 {
+		out.Body.Ignored = toReader(ctx, foreignOrder)
 	}
 	return out, nil
 }

@@ -50,6 +50,14 @@ type importConversionsOutput struct {
 	}
 }
 
+// refuse counts a row that was not used, and says why if it is among the first.
+func (out *importConversionsOutput) refuse(line int, why string) {
+	out.Body.Wrong++
+	if len(out.Body.Problems) < maxSaleProblems {
+		out.Body.Problems = append(out.Body.Problems, conversionProblem{line, why})
+	}
+}
+
 func (s *service) conversionFiles(to *operations) {
 	file := operation("import-conversions", http.MethodPost, "/v1/conversions/file", "Report orders from a CSV file", "conversions")
 	file.Description = "The first line names the columns, which are the fields of POST /v1/conversions. Sending the file again changes nothing, as each order counts once."
@@ -78,14 +86,20 @@ func (s *service) importConversions(ctx context.Context, in *importConversionsIn
 		return nil, err
 	}
 	var waiting []*feedpb.Sale
+	var lines []int // of the waiting orders
 	size := 0
 	send := func() error {
 		if len(waiting) == 0 {
 			return nil
 		}
-		done, _, err := s.change(ctx, newRequest(WriteInput{}, http.StatusOK), addSales(waiting...))
+		done, _, err := s.change(ctx, newRequest(WriteInput{}, http.StatusOK), addSales(ctx, waiting...))
 		out.Body.Accepted, out.Body.Known = out.Body.Accepted+len(waiting), out.Body.Known+int(done.GetKnown())
-		waiting, size = nil, 0
+		for _, i := range done.GetForeign() { // they count as wrong, since they are neither new nor known
+			out.Body.Accepted--
+			out.Body.Known--
+			out.refuse(lines[i], toReader(ctx, foreignOrder))
+		}
+		waiting, lines, size = nil, nil, 0
 		return err
 	}
 	for {
@@ -102,15 +116,14 @@ func (s *service) importConversions(ctx context.Context, in *importConversionsIn
 			var sale *feedpb.Sale
 			if sale, err = s.readSale(ctx, view, key, amounts, table.head, row); err == nil {
 				waiting, size = append(waiting, sale), size+proto.Size(sale)
+				lines = append(lines, line)
 			}
 		}
 		if err != nil {
 			if wrong := (*csv.ParseError)(nil); errors.As(err, &wrong) {
 				line = wrong.Line
 			}
-			if out.Body.Wrong++; len(out.Body.Problems) < maxSaleProblems {
-				out.Body.Problems = append(out.Body.Problems, conversionProblem{line, toReader(ctx, err.Error())})
-			}
+			out.refuse(line, toReader(ctx, err.Error()))
 		}
 		if size >= maxSalesAtOnce {
 			if err := send(); err != nil {

@@ -108,7 +108,8 @@ type tierLimitsInput struct {
 
 type customerKeyOutput struct {
 	Body struct {
-		Key string `json:"key" doc:"Key, in hexadecimal."`
+		Key    string `json:"key" doc:"Key, in hexadecimal."`
+		Domain string `json:"domain" doc:"Domain that the key is for."`
 	}
 }
 
@@ -125,13 +126,29 @@ func (s *service) customers(to *operations) {
 	register(to, forget, s.changeCustomers(statepb.ChangeCustomers_CHANGE_FORGET))
 	register(to, merge, s.changeCustomers(statepb.ChangeCustomers_CHANGE_MERGE))
 	key := operation("get-customer-key", http.MethodGet, "/v1/customers/key", "Show the key that turns phone numbers into ids", "customers")
-	key.Description = "Never send phone numbers. Instead, use the HMAC-SHA-256 of the number with this key, in hexadecimal, as the customer's id. Write the number like +8613800138000."
-	register(to, key, func(ctx context.Context, _ *struct{}) (*customerKeyOutput, error) {
-		out := &customerKeyOutput{}
-		key, err := s.fleetKey(ctx, feed.PurposeCustomer)
+	key.Description = "Never send phone numbers. Instead, use the HMAC-SHA-256 of the number with this key, in hexadecimal, as the customer's id. Write the number like +8613800138000. Each domain has its own key, except that domains registered before cluster version 8 share one."
+	register(to, key, s.getCustomerKey)
+}
+
+func (s *service) getCustomerKey(ctx context.Context, in *CustomerDomain) (*customerKeyOutput, error) {
+	view, err := s.checker(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	name, grant := in.Domain, callerOf(ctx).grant.OfEditedDomains()
+	if name == "" && !grant.Reaches(string(view.Default)) {
+		name = grant.Domains[0] // scripts that name no domain get an answer, which says which one it is for
+	}
+	out := &customerKeyOutput{}
+	if out.Body.Domain, err = s.customerDomain(ctx, name); err != nil {
+		return nil, err
+	}
+	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+		key, err := state.CustomerKey(r, out.Body.Domain)
 		out.Body.Key = hex.EncodeToString(key)
-		return out, err
+		return err
 	})
+	return out, err
 }
 
 // fleetKey returns the key for a purpose.

@@ -89,7 +89,7 @@ func (s *service) domains(to *operations) {
 			out := &listDomainsOutput{}
 			out.Body.Domains = []domainBody{}
 			for _, name := range slices.Sorted(maps.Keys(d.Domains)) {
-				if !d.Grant.Reaches(string(name)) {
+				if !d.SeesDomain(name) {
 					continue
 				}
 				out.Body.Domains = append(out.Body.Domains, showDomain(d.View, string(name)))
@@ -119,7 +119,7 @@ func (s *service) readDomain(ctx context.Context, text string) (link.Domain, *ca
 	if err != nil {
 		return "", nil, err
 	}
-	if _, ok := d.Domains[name]; !ok {
+	if _, ok := d.Domains[name]; !ok || !d.SeesDomain(name) {
 		return "", nil, problem(http.StatusNotFound, "there is no domain "+string(name))
 	}
 	return name, d, nil

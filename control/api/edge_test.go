@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -25,6 +26,8 @@ const timeout = 2 * time.Minute // for things that take milliseconds on an idle 
 
 // edge is a fake edge that is connected to the node. Tests set what it reports.
 type edge struct {
+	unnamed bool // its explanations do not name the link, like those of an older edge
+
 	t    testing.TB
 	id   string
 	boot uint64 // distinguishes edges with the same id
@@ -229,8 +232,12 @@ func (e *edge) Explain(_ context.Context, visit *feedpb.ExplainVisit) (*feed.Exp
 		return nil, fmt.Errorf("it is too odd")
 	}
 	e.asked = visit
+	found := ""
+	if !e.unnamed {
+		found = strings.TrimSuffix(visit.GetSlug(), ",") // as edges drop stray characters
+	}
 	return &feed.Explanation{
-		Edge: e.id, Slug: visit.GetSlug(), Answer: "denied", Status: 403, Platforms: []string{"ios"}, Facts: map[string]any{"country": "CN"},
+		Edge: e.id, Slug: visit.GetSlug(), Link: found, Answer: "denied", Status: 403, Platforms: []string{"ios"}, Facts: map[string]any{"country": "CN"},
 		Filters: []feed.ExplainedFilter{{Name: "x", Version: 3, Action: "deny", Rule: "no phones", Reason: &abi.Text{Zh: "不", En: "no"}}},
 	}, nil
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"suodi/control/feed"
 	"suodi/control/feed/feedpb"
+	"suodi/control/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )
@@ -101,7 +103,31 @@ func (s *service) explain(ctx context.Context, in *explainInput) (*explainOutput
 	if err := json.Unmarshal(answer.GetExplanation(), &out.Body); err != nil {
 		return nil, fmt.Errorf("the edge's explanation cannot be read: %w", err)
 	}
+	if err := s.checkExplained(ctx, key, &out.Body); err != nil {
+		return nil, err
+	}
 	return out, nil
+}
+
+// checkExplained refuses an explanation about a link that the caller may not see. An edge finds links by more than
+// their exact slugs, so what counts is the link that it found. An older edge does not name it: its explanation is
+// shown only if it found nothing, or if the slug that was asked for is that of a visible link.
+func (s *service) checkExplained(ctx context.Context, asked link.Key, e *feed.Explanation) error {
+	grant := callerOf(ctx).grant
+	if !grant.Limited() || e.Link == "" && e.Answer == "not-found" {
+		return nil
+	}
+	found := link.Key{Domain: cmp.Or(link.Domain(e.Domain), asked.Domain), Slug: cmp.Or(link.Slug(e.Link), asked.Slug)}
+	if grant.See == nil {
+		return grant.Permit(string(found.Domain))
+	}
+	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+		visible, _, err := state.Reaches(r, found, grant.Visible())
+		if err == nil && !visible {
+			return problem(http.StatusNotFound, "there is no link "+asked.String()+", or you do not have access to it")
+		}
+		return err
+	})
 }
 
 func (s *service) signExplain(ctx context.Context, in *explainHeaderInput) (*explainHeaderOutput, error) {

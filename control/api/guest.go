@@ -132,9 +132,8 @@ func (s *service) asGuest(ctx context.Context, name string) (context.Context, *c
 	if err := s.limitGuest(c); err != nil {
 		return nil, nil, err
 	}
-	c.id, c.name, c.hash, c.session, c.holder, c.user = guest, guest, nil, nil, nil, nil
-	c.grant = auth.Grant{Scopes: []auth.Scope{auth.LinksWrite}, Domains: []string{open[i].Name}}
-	return context.WithValue(ctx, callerKey{}, &c), d.NewChecker(c.grant), nil
+	visitor := guestPrincipal(open[i].Name)
+	return withPrincipal(ctx, visitor), d.NewChecker(visitor.grant), nil
 }
 
 func openDomains(v *catalog.View) []guestDomain {

@@ -224,6 +224,9 @@ func (s *service) undoLink(ctx context.Context, in *undoInput) (*linkOutput, err
 				break
 			}
 		}
+		if err := d.CheckPlace(l, versions[0].Link); err != nil {
+			return nil, err
+		}
 		r.aliases = l.Aliases
 		l.PassKey = cmp.Or(versions[0].Link.PassKey, l.PassKey) // valid passes stay valid, and revoked ones revoked
 		return []*statepb.Operation{newVersion(l, versions[0].Link, want)}, nil

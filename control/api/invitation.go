@@ -25,7 +25,7 @@ type InvitationFields struct {
 	Role string `json:"role,omitempty" enum:"owner,editor,member,viewer,creator" doc:"Role that the person gets; required unless \"user\" is given."`
 	// The rest of RoleFields.
 	Domain    string   `json:"domain,omitempty" maxLength:"253" doc:"Limits the role to links on this domain."`
-	Space     string   `json:"space,omitempty" maxLength:"63" doc:"Limits the role to links in this space."`
+	Space     string   `json:"space,omitempty" maxLength:"63" doc:"Limits the role to links in this space; with domain, to those of the space on that domain."`
 	Tags      []string `json:"tags,omitempty" maxItems:"32" doc:"Only for creators: tags that all their links get."`
 	Template  string   `json:"template,omitempty" maxLength:"63" doc:"Only for creators: template that all their links are created from."`
 	User      string   `json:"user,omitempty" maxLength:"800" doc:"Instead of a role: an existing user who gets a new way to sign in, for example after forgetting their password."`
@@ -228,7 +228,10 @@ func (s *service) invite(ctx context.Context, i *statepb.Invitation, f *Invitati
 			return err
 		}
 		i.Role = roles[0]
-		return managed(grant, nil, roles)
+		if err := managed(grant, nil, roles); err != nil {
+			return err
+		}
+		return d.CheckNewRoles(r, nil, roles)
 	})
 }
 
@@ -242,12 +245,23 @@ func (s *service) listInvitations(ctx context.Context, _ *struct{}) (*listInvita
 	grant, now := callerOf(ctx).grant, time.Now().UnixNano()
 	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
 		all, err := state.Invitations(r)
+		if err != nil {
+			return err
+		}
+		mandates := state.NewMandates(r, s.now())
 		for _, i := range all {
-			if now < i.GetExpiresAt() && grant.Manages(i.GetRole().GetDomain(), i.GetRole().GetSpace()) {
+			if now >= i.GetExpiresAt() || !grant.Manages(i.GetRole().GetDomain(), i.GetRole().GetSpace()) {
+				continue
+			}
+			holds, err := mandates.Holds(state.InvitationMandate(i))
+			if err != nil {
+				return err
+			}
+			if holds {
 				out.Body.Invitations = append(out.Body.Invitations, showInvitation(i, names))
 			}
 		}
-		return err
+		return nil
 	})
 	return out, err
 }
@@ -278,6 +292,13 @@ func (s *service) invitation(ctx context.Context, code string) (i *statepb.Invit
 	}
 	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
 		i, err = state.GetInvitation(r, auth.Hash(code), time.Now().UnixNano())
+		if err != nil || i == nil {
+			return err
+		}
+		holds, err := state.NewMandates(r, s.now()).Holds(state.InvitationMandate(i))
+		if !holds {
+			i = nil
+		}
 		return err
 	})
 	if err == nil && i == nil {

@@ -131,7 +131,7 @@ func (s *service) packKit(ctx context.Context, in *packKitInput) (*output[packed
 			found, err = state.GetCampaign(r, name)
 			return err
 		})
-		if err == nil && (found == nil || !inReach(c.grant, c.grant.See, found.Campaign)) {
+		if err == nil && (found == nil || !found.VisibleWith(c.grant)) {
 			err = problem(http.StatusNotFound, "there is no campaign "+name)
 		}
 		if err != nil {

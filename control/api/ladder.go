@@ -86,7 +86,7 @@ func (s *service) listLadders(ctx context.Context, in *ladderInput) (*listLadder
 			for i, l := range way {
 				group, known := groups[l.ID] // several ladders may lead to it
 				if !known {
-					asked, err := ClickFilter{Domain: string(l.Domain), Slug: string(l.Slug), Days: in.Days}.ask(s.now(), r, view, grant)
+					asked, err := ClickFilter{Domain: string(l.Domain), Slug: string(l.Slug), Days: in.Days}.ask(s.now(), r, view, viewerOf(ctx))
 					if err != nil {
 						return err
 					}

@@ -36,7 +36,22 @@ type meBody struct {
 type reachBody struct {
 	Own     bool     `json:"own" doc:"Whether you can see your own links."`
 	Domains []string `json:"domains" doc:"All links on these domains."`
-	Spaces  []string `json:"spaces" doc:"All links in these spaces."`
+	Spaces  []string `json:"spaces" doc:"All links in these spaces, on the domains of your roles there."`
+}
+
+func showReach(reach *auth.Reach) *reachBody {
+	body := &reachBody{Domains: []string{}, Spaces: []string{}}
+	for _, place := range reach.Places {
+		switch {
+		case place.Maker != "":
+			body.Own = true
+		case place.Space == "":
+			body.Domains = append(body.Domains, place.Domain)
+		case !slices.Contains(body.Spaces, place.Space):
+			body.Spaces = append(body.Spaces, place.Space)
+		}
+	}
+	return body
 }
 
 type patchMeInput struct {
@@ -75,7 +90,7 @@ func (s *service) showMe(ctx context.Context, c caller) meBody {
 	}
 	body.Initials = people.Initials(body.Name)
 	if see := c.grant.See; see != nil {
-		body.Shared = &reachBody{len(see.People) > 0, append([]string{}, see.Domains...), append([]string{}, see.Spaces...)}
+		body.Shared = showReach(see)
 	}
 	for _, n := range s.needs {
 		if n.id != "" && n.refuses(c.grant) == "" {

@@ -26,10 +26,7 @@ import (
 
 // caller is the client that sent a request.
 type caller struct {
-	id        string // of the user, or of the service's token; empty: the request has none
-	name      string // of the token; empty: a user signed in
-	hash      []byte // of the token's text
-	grant     auth.Grant
+	principal
 	rate      auth.Rate
 	address   netip.Addr // of the client, as trusted proxies name it
 	peer      netip.Addr // that connected: the same, or that of a proxy
@@ -37,19 +34,14 @@ type caller struct {
 	operation string     // of the API, set once the request is routed
 	// changed is set when the request has changed something, or may have.
 	changed *atomic.Bool
-	session *statepb.Token // that the request was sent with; nil: it was sent with an API token
-	until   int64          // when sessions that this one opens end at the latest; 0: when they do
-	agent   string         // User-Agent
-	cookie  cookie         // that holds a session
-	chinese bool           // the client prefers Chinese to English
-	slot    *auth.SlotPass // that the request was sent with, instead of a token
-	service *service       // that received the request
-	holder  *state.Holder  // on whose behalf the request is; nil: it has no token
-	user    *statepb.User  // the same, if that is a user
-	origin  string         // scheme and host that the client uses for this server
-	browser bool           // a page in a browser sent the request
-	secret  bool           // the response has a secret beside texts that visitors choose, so its length must not depend on them
-	dryRun  bool           // nothing may be changed: see WriteInput
+	agent   string   // User-Agent
+	cookie  cookie   // that holds a session
+	chinese bool     // the client prefers Chinese to English
+	service *service // that received the request
+	origin  string   // scheme and host that the client uses for this server
+	browser bool     // a page in a browser sent the request
+	secret  bool     // the response has a secret beside texts that visitors choose, so its length must not depend on them
+	dryRun  bool     // nothing may be changed: see WriteInput
 }
 
 type callerKey struct{}
@@ -288,14 +280,7 @@ func (s *service) identify(r *http.Request, c *caller) *refusal {
 	if s := found.GetSession(); s.GetWaits() && !s.GetCode() && r.URL.Path != "/v1/sessions/"+current {
 		return unauthorized("waiting session", "you are not signed in yet; confirm the sign-in where you created the code")
 	}
-	c.hash = hash
-	if found.GetSession() != nil {
-		c.session, c.until = found, found.GetSession().GetUntil()
-	}
-	c.holder, c.grant, c.id, c.name = by, by.Grant, by.Token.GetId(), by.Token.GetName()
-	if by.User != nil {
-		c.user, c.id, c.name = by.User.User, by.User.GetId(), "" // names of people, and of their tokens, may be forgotten
-	}
+	c.principal = tokenPrincipal(found, by)
 	c.rate = auth.Rate{PerSecond: by.Token.GetRate(), Burst: int(by.Token.GetBurst())}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 
+	"suodi/control/auth"
 	"suodi/control/catalog"
 	"suodi/control/feed/feedpb"
 	"suodi/control/link"
@@ -20,6 +21,7 @@ import (
 type PartnerFields struct {
 	Title    string  `json:"title,omitempty" maxLength:"200" doc:"Display name."`
 	Domain   string  `json:"domain,omitempty" maxLength:"253" doc:"Domain of the partner's links; default: the default domain."`
+	Space    string  `json:"space,omitempty" maxLength:"63" doc:"Only links in this space count, and its members can give them the partner's tag; default: all links of the domain, which only those can tag who may change all of them. Domain and space are fixed when the partner is created."`
 	Share    float64 `json:"share,omitempty" minimum:"0.01" maximum:"100" default:"10" doc:"Percentage of an order's value that the partner gets. A change applies to later orders."`
 	Window   uint32  `json:"window,omitempty" minimum:"1" maximum:"90" default:"30" doc:"Number of days after the click during which an order counts."`
 	Hold     uint32  `json:"hold,omitempty" minimum:"1" maximum:"90" default:"14" doc:"Number of days after the order before its commission can be paid."`
@@ -32,8 +34,9 @@ type PartnerFields struct {
 type partnerBody struct {
 	Name string `json:"name"`
 	PartnerFields
-	Tag string `json:"tag" doc:"The partner's links are those with this tag. Orders only count if they arrive after the link was tagged."`
-	URL string `json:"url" doc:"Address of the partner's page. Anybody who has it can open the page."`
+	Tag      string `json:"tag" doc:"The partner's links are those with this tag. Orders only count if they arrive after the link was tagged."`
+	URL      string `json:"url" doc:"Address of the partner's page. Anybody who has it can open the page."`
+	Orphaned bool   `json:"orphaned,omitempty" doc:"The partner's page is paused, because whoever created or last changed the partner no longer manages partners on its domain. It opens again once somebody adopts the partner. Orders still count."`
 	Changed
 }
 
@@ -46,14 +49,25 @@ type listPartnersOutput struct {
 
 func (s *service) partners(to *operations) {
 	register(to, operation("list-partners", http.MethodGet, "/v1/partners", "List the partners", "partners"), func(ctx context.Context, in *ObjectPage) (*listPartnersOutput, error) {
-		return listPage(s, func(r raftstore.Reader, after string, limit int) ([]state.Partner, error) {
-			return state.Partners(r, after, limit, callerOf(ctx).grant.OfEditedDomains().Reaches)
+		return listPage(s, func(r raftstore.Reader, after string, limit int) ([]judged[state.Partner], error) {
+			some, err := state.Partners(r, after, limit, callerOf(ctx).grant.OfEditedDomains().Reaches)
+			if err != nil {
+				return nil, err
+			}
+			return judgeAll(state.NewMandates(r, s.now()), some)
 		}, s.showPartner, func(out *listPartnersOutput) (*[]partnerBody, *string) {
 			return &out.Body.Partners, &out.Body.NextCursor
 		})(ctx, in)
 	})
 	get := func(ctx context.Context, in *NamePath) (*output[partnerBody], error) {
-		return getOne(s, "partner", func(r raftstore.Reader, name string) (*state.Partner, error) { return seePartner(ctx, r, name) }, s.showPartner)(ctx, in)
+		find := func(r raftstore.Reader, name string) (*judged[state.Partner], error) {
+			p, err := seePartner(ctx, r, name)
+			if p == nil {
+				return nil, err
+			}
+			return judge(state.NewMandates(r, s.now()), p)
+		}
+		return getOne(s, "partner", find, s.showPartner)(ctx, in)
 	}
 	register(to, operation("get-partner", http.MethodGet, "/v1/partners/{name}", "Show a partner", "partners"), get)
 	put := operation("put-partner", http.MethodPut, "/v1/partners/{name}", "Create a partner, or replace the one with this name", "partners")
@@ -62,6 +76,7 @@ func (s *service) partners(to *operations) {
 	remove := operation("delete-partner", http.MethodDelete, "/v1/partners/{name}", "Delete a partner who is owed nothing", "partners")
 	remove.DefaultStatus = http.StatusNoContent
 	register(to, remove, s.deletePartner)
+	register(to, adoption("partner", "Adopt a partner, so that their page opens with your rights"), adoptOne(s, adoptPartner, get))
 	s.statements(to)
 }
 
@@ -74,13 +89,50 @@ func seePartner(ctx context.Context, r raftstore.Reader, name string) (*state.Pa
 	return p, err
 }
 
-func (s *service) showPartner(view *catalog.View, p *state.Partner) (partnerBody, error) {
-	t := p.GetTerms()[len(p.GetTerms())-1]
+func (s *service) showPartner(view *catalog.View, found *judged[state.Partner]) (partnerBody, error) {
+	p := found.object
+	terms := p.GetTerms()[len(p.GetTerms())-1]
 	return partnerBody{
-		p.GetName(),
-		PartnerFields{p.GetTitle(), p.GetDomain(), float64(t.GetShare()) / 100, t.GetWindow(), t.GetHold(), p.GetCustomer(), p.GetPayout(), p.GetPaused(), false},
-		state.PartnerTag + p.GetName(), s.consoleURL + "/partner#" + p.GetName() + "." + p.GetSecret(), changed(view.Actors, p, p.Revision),
+		Name: p.GetName(),
+		PartnerFields: PartnerFields{
+			Title: p.GetTitle(), Domain: p.GetDomain(), Space: p.GetSpace(), Customer: p.GetCustomer(), Payout: p.GetPayout(),
+			Share: float64(terms.GetShare()) / 100, Window: terms.GetWindow(), Hold: terms.GetHold(), Paused: p.GetPaused(),
+		},
+		Tag:      state.PartnerTag + p.GetName(),
+		URL:      s.consoleURL + "/partner#" + p.GetName() + "." + p.GetSecret(),
+		Orphaned: found.orphaned,
+		Changed:  changed(view.Actors, p, p.Revision),
 	}, nil
+}
+
+func adoptPartner(ctx context.Context, r raftstore.Reader, name string) ([]*statepb.Adopt, error) {
+	if _, err := partnerFor(ctx, r, name); err != nil {
+		return nil, err
+	}
+	return []*statepb.Adopt{{Kind: "partner", Name: name}}, nil
+}
+
+// checkPartnerPlace refuses to move a partner, or to put a new one into a space that is not the caller's. A request
+// without a space keeps the one that a partner has.
+func (s *service) checkPartnerPlace(ctx context.Context, name string, place auth.Place) error {
+	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+		view, err := s.catalog.Read(r)
+		if err != nil {
+			return err
+		}
+		old, err := state.GetPartner(r, name)
+		switch {
+		case err != nil:
+			return err
+		case old == nil:
+			return view.NewChecker(callerOf(ctx).grant).CheckSpace(place)
+		case old.GetDomain() != place.Domain:
+			return problem(http.StatusConflict, "partner "+name+" is on another domain; choose another name")
+		case place.Space != "" && place.Space != old.GetSpace():
+			return fieldProblem(http.StatusConflict, "space", place.Space, "is not the place of this partner, which was fixed when they were created; choose another name")
+		}
+		return nil
+	})
 }
 
 func (s *service) putPartner(ctx context.Context, in *putInput[PartnerFields], expected *feedpb.Revision) (*statepb.Operation, error) {
@@ -89,13 +141,7 @@ func (s *service) putPartner(ctx context.Context, in *putInput[PartnerFields], e
 	if err != nil {
 		return nil, err
 	}
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
-		old, err := state.GetPartner(r, in.Name)
-		if old != nil && old.GetDomain() != domain {
-			err = problem(http.StatusConflict, "partner "+in.Name+" is on another domain; choose another name")
-		}
-		return err
-	}); err != nil {
+	if err := s.checkPartnerPlace(ctx, in.Name, auth.Place{Domain: domain, Space: f.Space}); err != nil {
 		return nil, err
 	}
 	for field, text := range map[string]*string{"title": &f.Title, "payout": &f.Payout} {
@@ -108,7 +154,7 @@ func (s *service) putPartner(ctx context.Context, in *putInput[PartnerFields], e
 		return nil, wrong
 	}
 	return &statepb.Operation{Operation: &statepb.Operation_PutPartner{PutPartner: &statepb.PutPartner{Expected: expected, Renew: f.NewPage, Partner: &statepb.Partner{
-		Name: in.Name, Title: f.Title, Domain: domain, Customer: f.Customer, Payout: f.Payout, Paused: f.Paused, Secret: rand.Text(),
+		Name: in.Name, Title: f.Title, Domain: domain, Space: f.Space, Customer: f.Customer, Payout: f.Payout, Paused: f.Paused, Secret: rand.Text(),
 		Terms: []*statepb.PartnerTerms{{Share: uint32(math.Round(cmp.Or(f.Share, 10) * 100)), Window: cmp.Or(f.Window, 30), Hold: cmp.Or(f.Hold, 14)}},
 	}}}}, nil
 }
@@ -119,7 +165,7 @@ func (s *service) deletePartner(ctx context.Context, in *deleteInput) (*changeRe
 		if p == nil || err != nil { // a repeated request gets its first answer
 			return err
 		}
-		if p, err = partnerFor(ctx, r, in.Name, ""); err != nil {
+		if p, err = partnerFor(ctx, r, in.Name); err != nil {
 			return err
 		}
 		return s.owedFor(r, p, func(k *partnerOwed) error {

@@ -319,6 +319,8 @@ func TestDomainOwner(t *testing.T) {
 	olga.do("GET", "/v1/users", "").want(200).is("Li", "users", 0, "name").is("Olga", "users", 1, "name").is(nil, "users", 2)
 	olga.do("GET", "/v1/users/Anna", "").problem(404)
 	olga.do("PATCH", "/v1/users/Anna", `{"roles":[]}`).problem(404)
+	olga.do("PATCH", "/v1/users/Anna", `{"roles":[{"role":"viewer","domain":"shop.example"}]}`).problem(404)
+	n.do("PATCH", "/v1/users/Anna", `{"roles":[{"role":"editor"},{"role":"member","domain":"shop.example"}]}`).want(200)
 	olga.do("PATCH", "/v1/users/Anna", `{"roles":[{"role":"viewer","domain":"shop.example"}]}`).want(200).is("viewer", "role")
 	program := n.as(olga.do("POST", "/v1/tokens", `{"name":"all that I may do","scopes":["admin"]}`).want(201).get("token").(string))
 	program.do("PATCH", "/v1/users/Anna", `{"roles":[]}`).want(200)

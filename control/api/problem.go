@@ -239,6 +239,7 @@ func fromError(err error) *huma.ErrorModel {
 	var problems link.Problems
 	var field *link.FieldError
 	var domain *auth.DomainError
+	var place *auth.PlaceError
 	var refused *state.RefusedError
 	var job *bulk.Error
 	var columns *exchange.ColumnsError
@@ -251,6 +252,8 @@ func fromError(err error) *huma.ErrorModel {
 		return fromProblems(link.Problems{field})
 	case errors.As(err, &domain):
 		return problem(http.StatusForbidden, err.Error())
+	case errors.As(err, &place):
+		return problem(http.StatusForbidden, err.Error(), &huma.ErrorDetail{Location: "body." + place.Field, Message: err.Error(), Value: place.Value})
 	case errors.As(err, &refused):
 		return fromRefusal(refused)
 	case errors.As(err, &job):

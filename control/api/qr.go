@@ -137,11 +137,7 @@ func pictureBody(what string) *huma.RequestBody {
 }
 
 func (s *service) shortURL(ctx context.Context, path LinkPath) (string, error) {
-	key, err := path.key()
-	if err != nil {
-		return "", err
-	}
-	l, d, err := s.readLink(ctx, key, false)
+	l, d, err := s.postedLinkAt(ctx, path)
 	if err != nil {
 		return "", err
 	}

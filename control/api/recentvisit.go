@@ -79,7 +79,7 @@ func (s *service) listRecentVisits(ctx context.Context, in *recentVisitsInput) (
 	// caller may see.
 	var subjects [][]byte
 	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
-		asked, err := s.question(ctx, r, ClickFilter{Domain: in.Domain, Slug: in.Slug, Days: 1})
+		asked, err := s.question(r, viewerOf(ctx), ClickFilter{Domain: in.Domain, Slug: in.Slug, Days: 1})
 		if err != nil {
 			return err
 		}

@@ -39,7 +39,7 @@ func (j *judging) breakDown(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	groups, err := groupNames(j.r, clicks.Source, callerOf(ctx).grant)
+	groups, err := groupNames(j.r, clicks.Source, j.viewer.grant)
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ func (j *judging) judgeGoal(ctx context.Context) error {
 	asked, counted := j.asked, j.out.Days
 	if j.narrowed() {
 		var err error
-		if asked, err = j.question(ctx, j.r, ClickFilter{Saved: c.GetName()}); err == nil {
+		if asked, err = j.question(j.r, j.viewer, ClickFilter{Saved: c.GetName()}); err == nil {
 			err = j.addTagged(ctx, j.r, asked)
 		}
 		if err == nil {

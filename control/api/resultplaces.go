@@ -20,9 +20,9 @@ import (
 )
 
 // linksOf returns only the links of the results for a filter, with their clicks.
-func (s *service) linksOf(ctx context.Context, f ClickFilter) (links []campaign.Place, err error) {
-	return links, s.askClicks(ctx, f, func(r raftstore.Reader, asked *clicksAsked) error {
-		j := &judging{service: s, r: r, asked: asked, filter: f, out: &campaign.Results{}, places: map[link.Key]*place{}}
+func (s *service) linksOf(ctx context.Context, who viewer, f ClickFilter) (links []campaign.Place, err error) {
+	return links, s.askClicks(ctx, who, f, func(r raftstore.Reader, asked *clicksAsked) error {
+		j := &judging{service: s, viewer: who, r: r, asked: asked, filter: f, out: &campaign.Results{}, places: map[link.Key]*place{}}
 		err := cmp.Or(j.listLinks(ctx), j.findBroken(ctx))
 		j.finish(f)
 		links = j.out.Links

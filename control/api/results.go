@@ -36,7 +36,7 @@ func (s *service) results(to *operations) {
 	op := operation("get-results", http.MethodGet, "/v1/results", "Show the results of a campaign, a link or all links together", "clicks")
 	op.Description = "Includes whether the goal was reached, where visitors came from, who they were, when they came, and what to do next."
 	register(to, op, func(ctx context.Context, in *resultsInput) (*resultsOutput, error) {
-		out, err := s.resultsOf(ctx, in.ClickFilter)
+		out, err := s.resultsOf(ctx, viewerOf(ctx), in.ClickFilter)
 		return &resultsOutput{out}, err
 	})
 }
@@ -44,6 +44,7 @@ func (s *service) results(to *operations) {
 // judging collects the results for a question.
 type judging struct {
 	*service
+	viewer viewer
 	r      raftstore.Reader
 	asked  *clicksAsked
 	before *clicksAsked // the days that it is compared with
@@ -64,10 +65,10 @@ type place struct {
 }
 
 // resultsOf returns the results for a filter.
-func (s *service) resultsOf(ctx context.Context, f ClickFilter) (*campaign.Results, error) {
+func (s *service) resultsOf(ctx context.Context, who viewer, f ClickFilter) (*campaign.Results, error) {
 	out := &campaign.Results{Links: []campaign.Place{}, Breakdowns: []campaign.Breakdown{}, Steps: []campaign.Step{}, Trials: []campaign.Comparison{}, Hours: make([]uint64, 24), HoursThen: make([]uint64, 24)}
-	return out, s.askClicks(ctx, f, func(r raftstore.Reader, asked *clicksAsked) (err error) {
-		j := &judging{service: s, r: r, asked: asked, filter: f, out: out, places: map[link.Key]*place{}, routes: map[link.Key]map[string]*earned{}}
+	return out, s.askClicks(ctx, who, f, func(r raftstore.Reader, asked *clicksAsked) (err error) {
+		j := &judging{service: s, viewer: who, r: r, asked: asked, filter: f, out: out, places: map[link.Key]*place{}, routes: map[link.Key]map[string]*earned{}}
 		if f.Saved != "" {
 			if j.saved, err = state.GetCampaign(r, f.Saved); err != nil {
 				return err
@@ -81,7 +82,7 @@ func (s *service) resultsOf(ctx context.Context, f ClickFilter) (*campaign.Resul
 			}
 		}
 		j.finish(f)
-		page, locked, err := s.sharedPage(ctx, r, f)
+		page, locked, err := s.sharedPage(r, who, f)
 		if c, ok := ctx.Value(callerKey{}).(*caller); ok {
 			c.secret = page != ""
 		}
@@ -120,9 +121,9 @@ func (j *judging) compare(ctx context.Context) error {
 	if other == nil || err != nil {
 		return err // it was deleted
 	}
-	asked, err := j.question(ctx, j.r, ClickFilter{Saved: name, ClickProperties: j.filter.ClickProperties})
+	asked, err := j.question(j.r, j.viewer, ClickFilter{Saved: name, ClickProperties: j.filter.ClickProperties})
 	if err != nil {
-		return nil //nolint:nilerr // the caller may not see it: the days before are as good
+		return nil //nolint:nilerr // the viewer may not see it: the days before are as good
 	}
 	j.out.Compared = cmp.Or(other.GetTitle(), name)
 	j.before = asked

@@ -20,7 +20,7 @@ import (
 type RoleFields struct {
 	Role     string   `json:"role" enum:"owner,editor,member,viewer,creator" doc:"owner: everything, including people; editor: changes all links; member: changes their own links and those of their spaces; viewer: sees links and figures; creator: only creates links."`
 	Domain   string   `json:"domain,omitempty" maxLength:"253" doc:"Limits the role to links on this domain."`
-	Space    string   `json:"space,omitempty" maxLength:"63" doc:"Limits the role to links in this space. Without domain and space, the role is for all links."`
+	Space    string   `json:"space,omitempty" maxLength:"63" doc:"Limits the role to links in this space; with domain, to those of the space on that domain. Without domain and space, the role is for all links."`
 	Tags     []string `json:"tags,omitempty" maxItems:"32" doc:"Only for creators: tags that all their links get."`
 	Template string   `json:"template,omitempty" maxLength:"63" doc:"Only for creators: template that all their links are created from."`
 	Groups   bool     `json:"from_groups,omitempty" doc:"Whether a user has this role because of their groups at a provider, and may lose it when they sign in there again."`
@@ -60,9 +60,6 @@ func (s *service) roles(d *catalog.Checker, r raftstore.Reader, field string, gi
 				return nil, wrong("domain", f.Domain, "is not registered; GET /v1/domains lists the registered domains")
 			}
 			role.Domain = string(domain)
-		}
-		if f.Domain != "" && f.Space != "" {
-			return nil, wrong("space", f.Space, "and domain cannot be combined; use two roles")
 		}
 		if f.Space != "" {
 			if space, err := state.GetSpace(r, f.Space); err != nil || space == nil {

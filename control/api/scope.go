@@ -123,6 +123,7 @@ var scopeOf = map[string]need{
 	"create-share":       needs(auth.LinksWrite).withinDomains(), // publishing is more than looking
 	"list-shares":        needs(auth.ClicksRead).withinDomains(),
 	"delete-share":       needs(auth.ClicksRead).withinDomains(),
+	"adopt-share":        writeLinks,
 	"read-share":         anyToken.withoutToken(),
 	"create-conversion":  needs(auth.SalesWrite).withinDomains(),
 	"import-conversions": needs(auth.SalesWrite).withinDomains(),
@@ -138,6 +139,7 @@ var scopeOf = map[string]need{
 	"list-partners":         readCustomers,
 	"get-partner":           readCustomers,
 	"put-partner":           writeCustomers,
+	"adopt-partner":         writeCustomers,
 	"delete-partner":        writeCustomers,
 	"list-commissions":      readCustomers,
 	"get-partner-statement": readCustomers,
@@ -149,6 +151,7 @@ var scopeOf = map[string]need{
 	"get-campaign":    needs(auth.ClicksRead, auth.LinksWrite).withinDomains(),
 	"put-campaign":    writeLinks,
 	"update-campaign": writeLinks,
+	"adopt-campaign":  writeLinks,
 	"delete-campaign": writeLinks,
 
 	"send-campaign-report": writeLinks,
@@ -174,6 +177,7 @@ var scopeOf = map[string]need{
 	"list-webhooks":      administer,
 	"get-webhook":        administer,
 	"put-webhook":        administer,
+	"adopt-webhook":      administer,
 	"delete-webhook":     administer,
 	"test-webhook":       administer,
 	"list-deliveries":    administer,

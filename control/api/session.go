@@ -251,11 +251,7 @@ func (s *service) proposeSessions(ctx context.Context, ops ...*statepb.Operation
 
 // as returns a context for requests on behalf of a user.
 func as(ctx context.Context, u *statepb.User) context.Context {
-	c := callerOf(ctx)
-	c.id, c.name, c.hash, c.session, c.user, c.until = u.GetId(), "", nil, nil, u, 0
-	c.holder = &state.Holder{User: &state.User{User: u}, Grant: state.GrantOfUser(u)}
-	c.grant = c.holder.Grant
-	return context.WithValue(ctx, callerKey{}, &c)
+	return withPrincipal(ctx, userPrincipal(u))
 }
 
 type createSessionInput struct {

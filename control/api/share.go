@@ -49,7 +49,8 @@ type shareBody struct {
 	Space    string     `json:"space,omitempty"`
 	Until    *time.Time `json:"until,omitempty" doc:"When it ends; absent: never."`
 	Locked   bool       `json:"has_password"`
-	Ended    bool       `json:"ended,omitempty" doc:"The page no longer opens, because the person who shared it has left or can no longer see all of its results, or because its link was replaced by another one."`
+	Ended    bool       `json:"ended,omitempty" doc:"The page does not open, because it is orphaned, or because its link was replaced by another one."`
+	Orphaned bool       `json:"orphaned,omitempty" doc:"The page is paused, because whoever shared it, or an author of its campaign, can no longer see all of its results. It opens again once somebody adopts it."`
 	Hidden   bool       `json:"hide_values,omitempty" doc:"The page does not show the value of orders."`
 	Changed
 }
@@ -70,7 +71,7 @@ type createShareInput struct {
 
 type listSharesOutput struct {
 	Body struct {
-		Shares []shareBody `json:"shares" doc:"Pages that you created, or all of them if you can see all links."`
+		Shares []shareBody `json:"shares" doc:"Pages that you created, and those whose links you can all change; all of them if you can see all links."`
 	}
 }
 
@@ -117,13 +118,8 @@ func (s *service) shares(to *operations) {
 	create := operation("create-share", http.MethodPost, "/v1/shares", "Share results with people who do not sign in", "shares")
 	create.DefaultStatus = http.StatusCreated
 	register(to, create, s.createShare)
-	register(to, operation("list-shares", http.MethodGet, "/v1/shares", "List the shared results", "shares"), func(ctx context.Context, in *struct{}) (*listSharesOutput, error) {
-		return listAll(s, func(r raftstore.Reader) ([]state.Share, error) {
-			return state.Shares(r, func(share *statepb.SharedPage) bool {
-				return !callerOf(ctx).grant.Limited() || madeShare(callerOf(ctx), share)
-			})
-		}, s.showShare, func(out *listSharesOutput) *[]shareBody { return &out.Body.Shares })(ctx, in)
-	})
+	register(to, operation("list-shares", http.MethodGet, "/v1/shares", "List the shared results", "shares"), s.listShares)
+	register(to, adoption("share", "Adopt a shared page, so that it opens with your rights"), adoptOne(s, s.adoptShare, s.getShare))
 	remove := operation("delete-share", http.MethodDelete, "/v1/shares/{name}", "Stop sharing results", "shares")
 	remove.DefaultStatus = http.StatusNoContent
 	drop := deleteOne(s, "DELETE /v1/shares", func(name string, expected *feedpb.Revision) *statepb.Operation {
@@ -131,7 +127,7 @@ func (s *service) shares(to *operations) {
 	})
 	register(to, remove, func(ctx context.Context, in *deleteInput) (*changeResult, error) {
 		share, err := s.share(ctx, in.Name)
-		if c := callerOf(ctx); err == nil && share != nil && !madeShare(c, share.SharedPage) && (c.grant.Limited() || c.grant.Change != nil) {
+		if err == nil && share != nil && !share.managedBy(callerOf(ctx)) {
 			err = problem(http.StatusForbidden, "only the person who shared it, or an owner, can stop sharing it")
 		}
 		if err != nil {
@@ -147,48 +143,131 @@ func (s *service) shares(to *operations) {
 	register(to, read, s.readShare)
 }
 
-// madeShare reports whether the caller has shared a page, or a colleague who left them their links.
-func madeShare(c caller, share *statepb.SharedPage) bool {
-	return share.GetUpdatedBy() == c.id || slices.Contains(state.OwnIDs(c.user), share.GetUpdatedBy())
+// judgedShare is a shared page with what it may show now.
+type judgedShare struct {
+	*state.Share
+	state.PageStanding
 }
 
-func (s *service) share(ctx context.Context, name string) (share *state.Share, err error) {
+// managedBy reports whether somebody has shared a page, or got the links of a colleague who did, or may change every link.
+// An orphan is also managed by those who may change all of its links, so that they can adopt it.
+func (p *judgedShare) managedBy(c caller) bool {
+	made := p.GetUpdatedBy() == c.id || slices.Contains(state.OwnIDs(c.user), p.GetUpdatedBy())
+	changeable := c.grant.Changeable()
+	return made || changeable == nil || p.Orphaned && !p.Links.IsEmpty() && changeable.Covers(p.Links)
+}
+
+func (s *service) findShare(r raftstore.Reader, name string) (*judgedShare, error) {
+	share, err := state.GetShare(r, name)
+	if share == nil {
+		return nil, err
+	}
+	standing, err := state.NewMandates(r, s.now()).StandingOf(share)
+	if err != nil {
+		return nil, err
+	}
+	return &judgedShare{share, standing}, nil
+}
+
+// findShares returns the shared pages that see admits.
+func (s *service) findShares(r raftstore.Reader, see func(*state.Share) bool) ([]judgedShare, error) {
+	shares, err := state.Shares(r, see)
+	if err != nil {
+		return nil, err
+	}
+	mandates := state.NewMandates(r, s.now())
+	pages := make([]judgedShare, len(shares))
+	for i := range shares {
+		standing, err := mandates.StandingOf(&shares[i])
+		if err != nil {
+			return nil, err
+		}
+		pages[i] = judgedShare{&shares[i], standing}
+	}
+	return pages, nil
+}
+
+func (s *service) share(ctx context.Context, name string) (share *judgedShare, err error) {
 	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
-		share, err = state.GetShare(r, name)
+		share, err = s.findShare(r, name)
 		return err
 	})
 	return share, err
 }
 
-// sharedPage returns the address of a page that shares the results for a filter as the caller sees them, for people who do
+func (s *service) getShare(ctx context.Context, in *NamePath) (*output[shareBody], error) {
+	return getOne(s, "share", s.findShare, s.showShare)(ctx, in)
+}
+
+func (s *service) listShares(ctx context.Context, in *struct{}) (*listSharesOutput, error) {
+	c := callerOf(ctx)
+	all := func(r raftstore.Reader) ([]judgedShare, error) {
+		pages, err := s.findShares(r, func(*state.Share) bool { return true })
+		return slices.DeleteFunc(pages, func(page judgedShare) bool { return c.grant.Limited() && !page.managedBy(c) }), err
+	}
+	return listAll(s, all, s.showShare, func(out *listSharesOutput) *[]shareBody { return &out.Body.Shares })(ctx, in)
+}
+
+// adoptShare also adopts the page's campaign if that would keep the page paused.
+func (s *service) adoptShare(ctx context.Context, r raftstore.Reader, name string) ([]*statepb.Adopt, error) {
+	page, err := s.findShare(r, name)
+	if err != nil {
+		return nil, err
+	}
+	c := callerOf(ctx)
+	if page == nil || !page.managedBy(c) {
+		return nil, problem(http.StatusNotFound, "there is no share "+name)
+	}
+	if !c.grant.Has(auth.ClicksRead) || !c.holder.CanAdopt(page.Mandate) {
+		return nil, errCannotAdopt
+	}
+	adoptions := []*statepb.Adopt{{Kind: "share", Name: name}}
+	if page.Campaign == nil {
+		return adoptions, nil
+	}
+	holds, err := state.NewMandates(r, s.now()).Holds(page.Campaign.Mandate())
+	if err != nil || holds {
+		return adoptions, err
+	}
+	ofCampaign, err := s.adoptCampaign(ctx, r, page.Campaign.GetName())
+	return append(adoptions, ofCampaign...), err
+}
+
+// sharedPage returns the address of a page that shares the results for a filter as a viewer sees them, for people who do
 // not sign in, and whether they need a password; empty: there is none.
-func (s *service) sharedPage(ctx context.Context, r raftstore.Reader, f ClickFilter) (page string, locked bool, err error) {
-	found, err := state.Shares(r, func(share *statepb.SharedPage) bool {
-		of := filterOf(share)
+func (s *service) sharedPage(r raftstore.Reader, who viewer, f ClickFilter) (url string, locked bool, err error) {
+	pages, err := s.findShares(r, func(share *state.Share) bool {
+		of := filterOf(share.SharedPage)
 		return (share.GetUntil() == 0 || s.now().Unix() < share.GetUntil()) &&
 			of.Saved == f.Saved && of.Tag == f.Tag && of.Space == f.Space && slices.Equal(of.Links, f.Links)
 	})
-	slices.SortStableFunc(found, func(a, b state.Share) int { // whoever gets the report may not have a password
-		return cmp.Compare(len(a.GetPasswordHash()), len(b.GetPasswordHash()))
-	})
-	grant := callerOf(ctx).grant
-	i := slices.IndexFunc(found, func(share state.Share) bool {
-		return !share.Ended && grant.Sees(share.Grant()) && share.Grant().Sees(grant)
-	})
-	if i < 0 {
+	if err != nil {
 		return "", false, err
 	}
-	return s.shareURL(&found[i]), found[i].GetPasswordHash() != "", nil
+	slices.SortStableFunc(pages, func(a, b judgedShare) int { // whoever gets the report may not have a password
+		return cmp.Compare(len(a.GetPasswordHash()), len(b.GetPasswordHash()))
+	})
+	for _, page := range pages {
+		seen := who.grant.Visible()
+		if page.Campaign != nil {
+			seen = seen.Intersect(page.Campaign.Reach)
+		}
+		if page.Opens() && page.Links.Equal(seen) {
+			return s.shareURL(page.Share), page.GetPasswordHash() != "", nil
+		}
+	}
+	return "", false, nil
 }
 
 func (s *service) shareURL(share *state.Share) string {
 	return s.consoleURL + "/shared#" + share.GetName() + "." + share.GetSecret()
 }
 
-func (s *service) showShare(view *catalog.View, share *state.Share) (shareBody, error) {
+func (s *service) showShare(view *catalog.View, share *judgedShare) (shareBody, error) {
 	body := shareBody{
-		Name: share.GetName(), URL: s.shareURL(share), Campaign: share.GetCampaign(), Link: share.GetLink(), Tag: share.GetTag(), Space: share.GetSpace(),
-		Locked: share.GetPasswordHash() != "", Ended: share.Ended, Hidden: share.GetHideValues(), Changed: changed(view.Actors, share, share.Revision),
+		Name: share.GetName(), URL: s.shareURL(share.Share), Campaign: share.GetCampaign(), Link: share.GetLink(), Tag: share.GetTag(), Space: share.GetSpace(),
+		Locked: share.GetPasswordHash() != "", Ended: !share.Opens(), Orphaned: share.Orphaned,
+		Hidden: share.GetHideValues(), Changed: changed(view.Actors, share, share.Revision),
 	}
 	if share.GetUntil() != 0 {
 		body.Until = new(time.Unix(share.GetUntil(), 0).UTC())
@@ -217,20 +296,18 @@ func (s *service) createShare(ctx context.Context, in *createShareInput) (*outpu
 	if wrong != nil {
 		return nil, wrong
 	}
-	see := cmp.Or(grant.Change, grant.See) // publishing is for those who may change links
 	share := &statepb.SharedPage{
-		Name: "s" + strings.ToLower(rand.Text()[:10]), Secret: rand.Text(), Campaign: b.Campaign, Link: b.Link, Tag: tag, Space: b.Space, Domains: grant.Domains, Limited: see != nil, HideValues: b.Hidden,
+		Name: "s" + strings.ToLower(rand.Text()[:10]), Secret: rand.Text(),
+		Campaign: b.Campaign, Link: b.Link, Tag: tag, Space: b.Space, HideValues: b.Hidden,
 	}
 	if request.IdempotencyKey != "" {
 		share.Name = "s" + hex.EncodeToString(request.idempotency(ctx, 0).GetKey()[:10])
 	}
-	if see != nil {
-		share.SeeDomains, share.SeeSpaces, share.SeePeople = see.Domains, see.Spaces, see.People
-	}
+	state.LimitShare(share, grant)
 	var asked *clicksAsked
-	visitor := asVisitor(ctx, &state.Share{SharedPage: share})
-	err := s.backend.Read(visitor, false, func(r raftstore.Reader) (err error) {
-		asked, err = s.question(visitor, r, filterOf(share))
+	publisher := viewer{grant: auth.Viewing(grant.Changeable())} // publishing is for those who may change links
+	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		asked, err = s.question(publisher.sees(r), publisher, filterOf(share))
 		return err
 	})
 	if err != nil {
@@ -260,7 +337,7 @@ func (s *service) createShare(ctx context.Context, in *createShareInput) (*outpu
 	if err != nil {
 		return nil, err
 	}
-	out, err := getOne(s, "share", state.GetShare, s.showShare)(ctx, &NamePath{Name: share.GetName()})
+	out, err := s.getShare(ctx, &NamePath{Name: share.GetName()})
 	if err != nil {
 		return nil, err
 	}
@@ -276,10 +353,13 @@ func (s *service) readShare(ctx context.Context, in *readShareInput) (*huma.Stre
 	if err != nil {
 		return nil, err
 	}
-	if share == nil || share.Ended || subtle.ConstantTimeCompare([]byte(secret), []byte(share.GetSecret())) != 1 || share.GetUntil() != 0 && s.now().Unix() >= share.GetUntil() {
+	if share == nil || share.Replaced || subtle.ConstantTimeCompare([]byte(secret), []byte(share.GetSecret())) != 1 || share.GetUntil() != 0 && s.now().Unix() >= share.GetUntil() {
 		return nil, errNoShare
 	}
-	if err := s.unlockShare(ctx, share, in.Body.Password); err != nil {
+	if share.Orphaned {
+		return nil, errPausedPage
+	}
+	if err := s.unlockShare(ctx, share.Share, in.Body.Password); err != nil {
 		return nil, err
 	}
 	page := s.shared.page(name + strconv.FormatBool(callerOf(ctx).chinese)) // it has names in one language
@@ -315,15 +395,9 @@ func pack(results *sharedResults) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// asVisitor returns a context that sees what visitors of a page see.
-func asVisitor(ctx context.Context, share *state.Share) context.Context {
-	c := callerOf(ctx)
-	c.grant = share.Grant()
-	return context.WithValue(ctx, callerKey{}, &c)
-}
-
-func (s *service) sharedResults(ctx context.Context, share *state.Share) (*sharedResults, error) {
-	results, err := s.resultsOf(asVisitor(ctx, share), filterOf(share.SharedPage))
+func (s *service) sharedResults(ctx context.Context, share *judgedShare) (*sharedResults, error) {
+	visitor := viewer{grant: auth.Viewing(share.Links), given: share.GetCampaign()}
+	results, err := s.resultsOf(ctx, visitor, filterOf(share.SharedPage))
 	if err != nil {
 		return nil, err
 	}

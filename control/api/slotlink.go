@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"suodi/control/auth"
@@ -23,8 +22,25 @@ func (s *service) signSlot(ctx context.Context, in *SlotPath) (*signSlotOutput, 
 	}
 	out := &signSlotOutput{}
 	out.Body.Expires = time.Now().Add(auth.SlotPassTime).UTC().Truncate(time.Second)
-	out.Body.Token = auth.SlotPass{Domain: string(l.Domain), Slug: string(l.Slug), Link: l.ID, Slot: slot.ID, By: callerOf(ctx).user.GetId(), Expires: out.Body.Expires}.Sign(secret)
+	pass := auth.SlotPass{Domain: string(l.Domain), Slug: string(l.Slug), Link: l.ID, Slot: slot.ID, Expires: out.Body.Expires}
+	if err := s.nameAuthor(ctx, &pass); err != nil {
+		return nil, err
+	}
+	out.Body.Token = pass.Sign(secret)
 	return out, nil
+}
+
+// nameAuthor makes a staff link end with the caller and their token. Older nodes accept only a user's id there.
+func (s *service) nameAuthor(ctx context.Context, pass *auth.SlotPass) error {
+	c := callerOf(ctx)
+	pass.By = c.user.GetId()
+	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+		placed, err := state.HasPlaces(r)
+		if token := c.holder.Token; placed && token != nil {
+			pass.By, pass.Token, pass.Text = c.id, token.GetId(), auth.ID(token.GetHash())
+		}
+		return err
+	})
 }
 
 // renewSlotLinks revokes all signed links by replacing the secret that they are signed with.
@@ -76,22 +92,36 @@ func (s *service) identifySlot(ctx context.Context, text string, c *caller) *ref
 	if err != nil {
 		return unauthorized("ended link", err.Error())
 	}
-	if pass.By != "" {
-		may := false // whoever has made it still changes the link
-		if err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
-			by, err := state.GetUser(r, pass.By)
-			if err != nil || by == nil {
-				return err
-			}
-			grant := state.GrantOfUser(by.User)
-			may, _, err = state.Reaches(r, link.Key{Domain: link.Domain(pass.Domain), Slug: link.Slug(pass.Slug)}, grant.Change)
-			may = may && grant.Has(auth.LinksWrite) && grant.Reaches(pass.Domain)
-			return err
-		}); err != nil || !may {
-			return unauthorized("ended link", auth.ErrSlotPass.Error())
-		}
+	holds, err := s.staffMandateHolds(ctx, pass)
+	if err != nil {
+		model := fromError(err)
+		return &refusal{status: model.GetStatus(), detail: model.Error(), why: "state not readable"}
 	}
-	c.slot, c.id, c.name = pass, fmt.Sprintf("signed-link-%d", pass.Slot), "signed link"
-	c.grant = auth.Grant{Scopes: []auth.Scope{auth.LinksRead, auth.LinksWrite}, Domains: []string{pass.Domain}}
+	if !holds {
+		return unauthorized("ended link", auth.ErrSlotPass.Error())
+	}
+	c.principal = staffPrincipal(pass)
 	return nil
+}
+
+// staffMandateHolds reports whether whoever made a staff link may still change its live code. Before it says no, it
+// asks the leader, since this node may not know of a new token or link yet.
+func (s *service) staffMandateHolds(ctx context.Context, pass *auth.SlotPass) (holds bool, err error) {
+	if pass.By == "" {
+		return true, nil
+	}
+	judge := func(r raftstore.Reader) error {
+		code, err := state.GetLink(r, link.Key{Domain: link.Domain(pass.Domain), Slug: link.Slug(pass.Slug)})
+		if err != nil || code == nil {
+			holds = true // the handler says that the live code is gone
+			return err
+		}
+		holds, err = state.NewMandates(r, s.now()).Holds(state.StaffMandate(pass, code))
+		return err
+	}
+	err = s.backend.Read(ctx, true, judge)
+	if err == nil && !holds {
+		err = s.backend.Read(ctx, false, judge)
+	}
+	return holds, err
 }

@@ -59,7 +59,8 @@ func showSpace(view *catalog.View, s *state.Space) (spaceBody, error) {
 // seesSpace reports whether somebody may know of a space: its members, those who make links there, and
 // those who see all links of all domains.
 func seesSpace(grant auth.Grant, name string) bool {
-	return grant.See.HasSpace(name) && (grant.See != nil || len(grant.Domains) == 0) || grant.Make != nil && slices.Contains(grant.Make.Spaces, name)
+	inSpace := func(place auth.Place) bool { return place.Space == name }
+	return !grant.Limited() || slices.ContainsFunc(grant.See.All(), inSpace) || slices.ContainsFunc(grant.Make.All(), inSpace)
 }
 
 func (s *service) listSpaces(ctx context.Context, in *ObjectPage) (*listSpacesOutput, error) {

@@ -140,17 +140,30 @@ type ledger struct {
 	names monthNames
 }
 
-// partnerFor returns a partner whom the caller may see. With a secret, it is for the partner's page, which everybody may
-// see who knows that.
-func partnerFor(ctx context.Context, r raftstore.Reader, name, secret string) (*state.Partner, error) {
+// errNoPartner is the same for partners who do not exist and for those of others.
+var errNoPartner = problem(http.StatusNotFound, "there is no such partner")
+
+// partnerFor returns a partner whom the caller may see.
+func partnerFor(ctx context.Context, r raftstore.Reader, name string) (*state.Partner, error) {
 	p, err := seePartner(ctx, r, name)
-	if secret != "" {
-		if p, err = state.GetPartner(r, name); p != nil && subtle.ConstantTimeCompare([]byte(secret), []byte(p.GetSecret())) != 1 {
-			p = nil
-		}
-	}
 	if err == nil && p == nil {
-		err = problem(http.StatusNotFound, "there is no such partner")
+		err = errNoPartner
+	}
+	return p, err
+}
+
+// partnerOfPage returns the partner whose page has a secret, which everybody may see who knows that.
+func (s *service) partnerOfPage(r raftstore.Reader, name, secret string) (*state.Partner, error) {
+	p, err := state.GetPartner(r, name)
+	if err != nil {
+		return nil, err
+	}
+	if p == nil || subtle.ConstantTimeCompare([]byte(secret), []byte(p.GetSecret())) != 1 {
+		return nil, errNoPartner
+	}
+	holds, err := state.NewMandates(r, s.now()).Holds(p.Mandate())
+	if err == nil && !holds {
+		err = errPausedPage
 	}
 	return p, err
 }
@@ -158,7 +171,7 @@ func partnerFor(ctx context.Context, r raftstore.Reader, name, secret string) (*
 // ledger returns that of a partner whom the caller may see, as it is at a time.
 func (s *service) ledger(ctx context.Context, name string, now time.Time) (a *ledger, err error) {
 	return a, s.backend.Read(ctx, false, func(r raftstore.Reader) error {
-		p, err := partnerFor(ctx, r, name, "")
+		p, err := partnerFor(ctx, r, name)
 		if err != nil {
 			return err
 		}
@@ -184,7 +197,12 @@ func (s *service) statement(ctx context.Context, name, secret, month string) (*s
 	var first, now time.Time
 	var body statementBody
 	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
-		if p, err = partnerFor(ctx, r, name, secret); err != nil {
+		if secret == "" {
+			p, err = partnerFor(ctx, r, name)
+		} else {
+			p, err = s.partnerOfPage(r, name, secret)
+		}
+		if err != nil {
 			return err
 		}
 		if view, err = s.catalog.Read(r); err != nil {
@@ -222,9 +240,8 @@ func (s *service) statement(ctx context.Context, name, secret, month string) (*s
 	if last.After(now) {
 		last = now
 	}
-	c := callerOf(ctx) // whoever may see the partner may see their clicks
-	c.grant = auth.Grant{Scopes: []auth.Scope{auth.ClicksRead}, Domains: []string{p.GetDomain()}}
-	links, err := s.linksOf(context.WithValue(ctx, callerKey{}, &c), ClickFilter{Tag: state.PartnerTag + name, From: first.Format(time.DateOnly), To: last.Format(time.DateOnly), Days: 30})
+	reader := viewer{grant: auth.Viewing(auth.NewReach(p.Place()))} // whoever may see the partner may see their clicks
+	links, err := s.linksOf(ctx, reader, ClickFilter{Tag: state.PartnerTag + name, From: first.Format(time.DateOnly), To: last.Format(time.DateOnly), Days: 30})
 	if err != nil {
 		return nil, err
 	}

@@ -115,7 +115,7 @@ func (s *service) stats(to *operations) {
 	totals.Description = "Counts clicks for a link, a tag, a campaign, a domain or all links together. Each click is counted exactly once, usually immediately and nearly always within two seconds."
 	register(to, totals, func(ctx context.Context, in *clickTotalsInput) (*clickTotalsOutput, error) {
 		out := &clickTotalsOutput{}
-		return out, s.askClicks(ctx, in.ClickFilter, func(r raftstore.Reader, asked *clicksAsked) error {
+		return out, s.askClicks(ctx, viewerOf(ctx), in.ClickFilter, func(r raftstore.Reader, asked *clicksAsked) error {
 			now, err := asked.Totals(ctx, r)
 			if err != nil {
 				return err
@@ -132,7 +132,7 @@ func (s *service) stats(to *operations) {
 	register(to, operation("get-click-series", http.MethodGet, "/v1/stats/series", "Count clicks over time", "clicks"),
 		func(ctx context.Context, in *clickSeriesInput) (*clickSeriesOutput, error) {
 			out := &clickSeriesOutput{}
-			return out, s.askClicks(ctx, in.ClickFilter, func(r raftstore.Reader, asked *clicksAsked) (err error) {
+			return out, s.askClicks(ctx, viewerOf(ctx), in.ClickFilter, func(r raftstore.Reader, asked *clicksAsked) (err error) {
 				step := report.Step(in.Step)
 				if step == "" {
 					step = report.ByDay
@@ -165,7 +165,7 @@ func (s *service) stats(to *operations) {
 			if err != nil {
 				return nil, err
 			}
-			return out, s.askAnything(ctx, in.ClickFilter, func(r raftstore.Reader, asked *clicksAsked) error {
+			return out, s.askAnything(ctx, viewerOf(ctx), in.ClickFilter, func(r raftstore.Reader, asked *clicksAsked) error {
 				var top *report.Top
 				if by == clicks.Slug && asked.Filter == nil {
 					top, err = s.topLinks(ctx, r, asked, in.Limit, func(*link.Link) {})
@@ -197,9 +197,9 @@ func (s *service) stats(to *operations) {
 		})
 }
 
-// askClicks calls answer with the question for a filter.
-func (s *service) askClicks(ctx context.Context, f ClickFilter, answer func(raftstore.Reader, *clicksAsked) error) error {
-	return s.askAnything(ctx, f, func(r raftstore.Reader, asked *clicksAsked) error {
+// askClicks calls answer with the question for a filter, and with the state as the viewer sees it.
+func (s *service) askClicks(ctx context.Context, who viewer, f ClickFilter, answer func(raftstore.Reader, *clicksAsked) error) error {
+	return s.askAnything(ctx, who, f, func(r raftstore.Reader, asked *clicksAsked) error {
 		if err := s.addTagged(ctx, r, asked); err != nil {
 			return err
 		}
@@ -208,10 +208,11 @@ func (s *service) askClicks(ctx context.Context, f ClickFilter, answer func(raft
 }
 
 // askAnything is askClicks without adding the links of a tag to the question.
-func (s *service) askAnything(ctx context.Context, f ClickFilter, answer func(raftstore.Reader, *clicksAsked) error) error {
-	waiting := s.waitingFor(ctx, f)
+func (s *service) askAnything(ctx context.Context, who viewer, f ClickFilter, answer func(raftstore.Reader, *clicksAsked) error) error {
+	waiting := s.waitingFor(ctx, who, f)
 	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
-		asked, err := s.question(ctx, r, f)
+		r = who.sees(r)
+		asked, err := s.question(r, who, f)
 		if err != nil {
 			return err
 		}
@@ -223,12 +224,12 @@ func (s *service) askAnything(ctx context.Context, f ClickFilter, answer func(ra
 }
 
 // question returns the question for a filter.
-func (s *service) question(ctx context.Context, r raftstore.Reader, f ClickFilter) (*clicksAsked, error) {
+func (s *service) question(r raftstore.Reader, who viewer, f ClickFilter) (*clicksAsked, error) {
 	view, err := s.catalog.Read(r)
 	if err != nil {
 		return nil, err
 	}
-	asked, err := f.ask(s.now(), r, view, callerOf(ctx).grant)
+	asked, err := f.ask(s.now(), r, view, who)
 	if err == nil {
 		asked.Details = s.details
 	}

@@ -38,13 +38,15 @@ type TokenBody struct {
 type TokenRights struct {
 	Scopes  []string `json:"scopes" doc:"Scopes of the token."`
 	Domains []string `json:"domains" doc:"Domains that it is limited to; empty: all."`
+	Space   string   `json:"space,omitempty" doc:"Space that it is limited to; absent: none."`
 	Rate    float64  `json:"rate,omitempty" doc:"Rate limit on each node, in requests per second; absent: none."`
 	Burst   int      `json:"burst,omitempty" doc:"Number of requests allowed at once before the rate applies."`
 }
 
 func rightsOf(t *statepb.Token, grant auth.Grant) TokenRights {
 	return TokenRights{
-		Scopes: names(grant.Scopes), Domains: append([]string{}, grant.Domains...), Rate: t.GetRate(), Burst: int(t.GetBurst()),
+		Scopes: names(grant.Scopes), Domains: append([]string{}, grant.Domains...), Space: grant.Space,
+		Rate: t.GetRate(), Burst: int(t.GetBurst()),
 	}
 }
 
@@ -71,6 +73,7 @@ type TokenFields struct {
 	Name      string     `json:"name" minLength:"1" maxLength:"100" doc:"Purpose of the token, for display."`
 	Scopes    []string   `json:"scopes,omitempty" minItems:"1" maxItems:"11" uniqueItems:"true" enum:"links:read,links:write,filters:push,platforms:write,fleet:read,clicks:read,sales:write,customers:read,customers:write,backup,admin" doc:"Scopes of the token; default: links:read and links:write. admin includes all others."`
 	Domains   []string   `json:"domains,omitempty" maxItems:"100" doc:"Limits the token to these domains, which is possible only with the scopes links:read, links:write, clicks:read, sales:write, customers:read and customers:write; default: all domains."`
+	Space     string     `json:"space,omitempty" maxLength:"63" doc:"Limits the token to the links in this space, which is possible only with the scopes links:read, links:write, clicks:read and sales:write. The numbers of the orders that it reports count separately from those of other spaces."`
 	ExpiresIn int        `json:"expires_in,omitempty" minimum:"1" maximum:"3153600000" doc:"Seconds until it expires; default: never."`
 	ExpiresAt *time.Time `json:"expires_at,omitempty" doc:"When it expires, instead of expires_in."`
 	Rate      float64    `json:"rate,omitempty" minimum:"0.01" maximum:"1000000" doc:"Rate limit on each node, in requests per second; requests beyond it get 429; default: none."`
@@ -84,7 +87,7 @@ func (f *TokenFields) token(d *catalog.Checker, now time.Time) (*statepb.Token, 
 	if _, wrong := link.CleanText("name", f.Name, 100); wrong != nil {
 		return nil, wrong
 	}
-	t := &statepb.Token{Name: f.Name, Scopes: f.Scopes, Rate: f.Rate, Burst: uint32(f.Burst)}
+	t := &statepb.Token{Name: f.Name, Scopes: f.Scopes, Space: f.Space, Rate: f.Rate, Burst: uint32(f.Burst)}
 	if len(f.Scopes) == 0 {
 		t.Scopes = names([]auth.Scope{auth.LinksRead, auth.LinksWrite})
 	}
@@ -102,6 +105,9 @@ func (f *TokenFields) token(d *catalog.Checker, now time.Time) (*statepb.Token, 
 	}
 	if err := state.GrantOf(t).Check(); err != nil {
 		return nil, fieldProblem(http.StatusUnprocessableEntity, "domains", "", "cannot be combined with the scopes: "+err.Error())
+	}
+	if err := checkTokenSpace(d, t); err != nil {
+		return nil, err
 	}
 	expires := f.ExpiresAt
 	switch {
@@ -125,6 +131,21 @@ func (f *TokenFields) token(d *catalog.Checker, now time.Time) (*statepb.Token, 
 		t.Burst = uint32(max(1, math.Ceil(2*f.Rate)))
 	}
 	return t, nil
+}
+
+// checkTokenSpace refuses to limit a token to a space that its maker does not know, or with scopes that are about more.
+func checkTokenSpace(d *catalog.Checker, t *statepb.Token) error {
+	space := t.GetSpace()
+	if space == "" {
+		return nil
+	}
+	if d.ShowSpace(space) == "" || !seesSpace(d.Grant, space) {
+		return fieldProblem(http.StatusUnprocessableEntity, "space", space, "is not a space; GET /v1/spaces lists them")
+	}
+	if err := state.GrantOf(t).CheckSpace(); err != nil {
+		return fieldProblem(http.StatusUnprocessableEntity, "space", "", "cannot be combined with the scopes: "+err.Error())
+	}
+	return nil
 }
 
 // maxTokenLife is how far in the future a token may expire.

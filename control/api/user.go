@@ -238,8 +238,8 @@ func (s *service) updateUser(ctx context.Context, in *updateUserInput) (*output[
 		return nil, err
 	}
 	shown := showUser(named, nil, grant)
-	if shown.isElsewhere(grant) && (in.Body.Roles == nil || len(*in.Body.Roles) == 0) {
-		return nil, noUser(in.ID) // whoever gives them a role sees them
+	if shown.isElsewhere(grant) {
+		return nil, noUser(in.ID) // giving them a role would show who they are
 	}
 	if err := keepFixed(shown, in.RawBody, "id", "role", "has_password", "left_at", "address_confirmed"); err != nil {
 		return nil, err
@@ -275,6 +275,9 @@ func (s *service) patchUser(ctx context.Context, u *statepb.User, patch *UserPat
 		}
 	}
 	if err := managed(grant, before, u.GetRoles()); err != nil {
+		return err
+	}
+	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) error { return d.CheckNewRoles(r, before, u.GetRoles()) }); err != nil {
 		return err
 	}
 	return patch.set(u, grant.Has(auth.Admin))

@@ -95,7 +95,7 @@ func (w *waitingClicks) answer(ctx context.Context, subjects []clicks.Subject, w
 // waitingFor returns the clicks that match a filter and have not been sent by edges yet. It uses this
 // node's state, which may be stale, and ignores errors in the filter: the caller reports them from the
 // newest state.
-func (s *service) waitingFor(ctx context.Context, f ClickFilter) []clicks.Waiting {
+func (s *service) waitingFor(ctx context.Context, who viewer, f ClickFilter) []clicks.Waiting {
 	if s.waiting.ask == nil {
 		return nil
 	}
@@ -107,7 +107,8 @@ func (s *service) waitingFor(ctx context.Context, f ClickFilter) []clicks.Waitin
 	}
 	var subjects []clicks.Subject
 	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
-		asked, err := s.question(ctx, r, f)
+		r = who.sees(r)
+		asked, err := s.question(r, who, f)
 		if err != nil {
 			return err
 		}

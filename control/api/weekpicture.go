@@ -73,7 +73,7 @@ func weekEntry(l *link.Link, number int) (*link.Entry, error) {
 }
 
 func (s *service) getWeekPicture(ctx context.Context, in *weekPictureInput) (*weekPictureOutput, error) {
-	l, _, err := s.linkAt(ctx, in.LinkPath)
+	l, _, err := s.postedLinkAt(ctx, in.LinkPath)
 	if err != nil {
 		return nil, err
 	}

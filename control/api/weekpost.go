@@ -126,6 +126,44 @@ func (s *service) weeksFor(ctx context.Context) ([]weekBody, error) {
 	return weeks, err
 }
 
+// isPosted reports whether a link's week is posted in the caller's groups today.
+func (s *service) isPosted(ctx context.Context, key link.Key) (bool, error) {
+	weeks, err := s.weeksFor(ctx)
+	return slices.ContainsFunc(weeks, func(w weekBody) bool { return w.Domain == key.Domain && w.Slug == key.Slug }), err
+}
+
+// postedLinkAt is linkAt that also finds a link that the caller cannot see, if its week is posted in their groups:
+// they need its pictures and its QR code.
+func (s *service) postedLinkAt(ctx context.Context, path LinkPath) (*link.Link, *catalog.Checker, error) {
+	l, checker, unseen := s.linkAt(ctx, path)
+	if unseen == nil || callerOf(ctx).grant.See == nil {
+		return l, checker, unseen
+	}
+	key, err := path.key()
+	if err != nil {
+		return nil, nil, err
+	}
+	posted, err := s.isPosted(ctx, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !posted {
+		return nil, nil, unseen
+	}
+	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		l, err = state.GetLink(state.Seen(r, nil), key)
+		return err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	if l == nil {
+		return nil, nil, unseen
+	}
+	checker, err = s.checker(ctx, true)
+	return l, checker, err
+}
+
 // addPosts adds what was done with a week's entries in a group.
 func (w *weekBody) addPosts(g postedGroup, posts []*statepb.PostToGroup, names map[string]string) {
 	for _, p := range posts {

@@ -2,7 +2,6 @@ package auth
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -25,12 +24,19 @@ func (e *DomainError) Error() string {
 // OfEditedDomains returns the grant for customers, partners and orders. They belong to a domain, and
 // are for those who may change all of its links: who is an editor there may only be a viewer elsewhere.
 func (g Grant) OfEditedDomains() Grant {
-	if g.Change != nil {
-		g.Domains = slices.DeleteFunc(slices.Clone(g.Change.Domains), func(d string) bool { return !g.Reaches(d) })
-		if len(g.Domains) == 0 {
-			g.Domains = []string{""} // none
+	if g.Change == nil {
+		return g
+	}
+	var edited []string
+	for _, place := range g.Changeable().Places {
+		if place == (Place{Domain: place.Domain}) {
+			edited = append(edited, place.Domain)
 		}
 	}
+	if len(edited) == 0 {
+		edited = []string{""} // no domains at all would mean every domain
+	}
+	g.Domains = edited
 	return g
 }
 
@@ -40,4 +46,21 @@ func (g Grant) Permit(domain string) error {
 		return nil
 	}
 	return &DomainError{Domain: domain, Limits: g.Domains, Person: g.Person}
+}
+
+// PlaceError refuses to put something into a space, on a domain or under a partner's tag that belongs to others.
+type PlaceError struct {
+	Field string // of the request: space, domain or tags
+	Value string
+}
+
+func (e *PlaceError) Error() string {
+	switch e.Field {
+	case "space":
+		return "you cannot put anything into the space " + e.Value + "; ask an owner for a role in it, or for a token that is limited to it"
+	case "domain":
+		return "the domain " + e.Value + " has an owner of its own; choose another domain, or ask for a role on this one"
+	default:
+		return "the tag " + e.Value + " belongs to a partner whose links you cannot all change; leave it out, or ask an editor to add it"
+	}
 }

@@ -17,7 +17,9 @@ type SlotPass struct {
 	Domain, Slug string
 	Link         string // id of the link, because another one may get the slug
 	Slot         uint32
-	By           string // id of the user who made it, with whom it ends; empty: a service
+	By           string // id of the user or token that made it, with whom it ends; empty: the control plane
+	Token        string // id of the API token that it was made with; empty: none
+	Text         string // id of that token's text, with which it ends too
 	Expires      time.Time
 }
 
@@ -39,11 +41,14 @@ func IsSlotPass(text string) bool { return strings.HasPrefix(text, slotPassPrefi
 //
 //	live.<Unix seconds>.<slot>.<domain/slug, base64url>.<link's id>.<HMAC-SHA-256 of everything before the last dot, base64url>
 //
-// With By, that and a dot precede the HMAC.
+// With By, that and a dot precede the HMAC; with a Token, By is followed by a dash, Token, a dash and Text.
 func (p SlotPass) Sign(secret []byte) string {
 	text := fmt.Sprintf("%s%d.%d.%s.%s", slotPassPrefix, p.Expires.Unix(), p.Slot, base64.RawURLEncoding.EncodeToString([]byte(p.Domain+"/"+p.Slug)), p.Link)
 	if p.By != "" {
 		text += "." + p.By
+	}
+	if p.Token != "" {
+		text += "-" + p.Token + "-" + p.Text
 	}
 	return text + "." + slotPassSum(secret, text)
 }
@@ -72,5 +77,9 @@ func ParseSlotPass(secret []byte, text string, now time.Time) (*SlotPass, error)
 	if err != nil || wrong != nil || broken != nil || !found || now.Unix() >= expires || expires > now.Add(SlotPassTime+slotPassSkew).Unix() {
 		return nil, ErrSlotPass
 	}
-	return &SlotPass{Domain: domain, Slug: slug, Link: parts[3], Slot: uint32(slot), By: by, Expires: time.Unix(expires, 0)}, nil
+	pass := &SlotPass{Domain: domain, Slug: slug, Link: parts[3], Slot: uint32(slot), Expires: time.Unix(expires, 0)}
+	var token string
+	pass.By, token, _ = strings.Cut(by, "-")
+	pass.Token, pass.Text, _ = strings.Cut(token, "-")
+	return pass, nil
 }

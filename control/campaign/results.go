@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"time"
 )
@@ -122,6 +123,10 @@ func Count(days []Day) (sum Sum) {
 	return sum
 }
 
+// groupSource matches the source of a visit from a group: the slug of its live code, a dot and its number. If there is
+// no such group, there is no name to show instead.
+var groupSource = regexp.MustCompile(`^.*\.(\d+)$`)
+
 // Share leaves out what clients are not to see: how to reach links, programs, and what is to be done.
 func (r *Results) Share() {
 	r.Steps, r.Trials, r.Report, r.Now.Bots, r.Before.Bots = []Step{}, []Comparison{}, "", 0, 0
@@ -134,7 +139,7 @@ func (r *Results) Share() {
 	for _, b := range r.Breakdowns {
 		for i, v := range b.Values {
 			if b.By == "source" { // that of a group has a slug
-				b.Values[i].Value = cmp.Or(v.Name, v.Value)
+				b.Values[i].Value = cmp.Or(v.Name, groupSource.ReplaceAllString(v.Value, "#$1"))
 			}
 		}
 	}

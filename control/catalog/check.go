@@ -71,6 +71,9 @@ func (c *Checker) Normalize(l, old *link.Link) error {
 	if !names(problems, "filters") {
 		problems = append(problems, c.Bind(l.Filters, old.Filters)...)
 	}
+	if err := c.CheckPlace(l, old); err != nil {
+		return err
+	}
 	return problems.Err()
 }
 

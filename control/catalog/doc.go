@@ -4,5 +4,5 @@
 //
 // It must know nothing of HTTP, of Raft, or of the caller beyond the token's grant. Errors in a
 // link are a link.FieldError or link.Problems; for a domain outside the token's grant the error is
-// an auth.DomainError.
+// an auth.DomainError, and a place that belongs to others with an auth.PlaceError.
 package catalog

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"suodi/control/auth"
 	"suodi/control/link"
 	"suodi/control/safety"
 	"suodi/control/state"
@@ -23,6 +24,9 @@ type View struct {
 	Actors map[string]string
 	// spaces are the names of the spaces.
 	spaces map[string]bool
+	// ownedDomains are those that have an owner of their own, and partners has the places of partners by their tags.
+	ownedDomains map[string]bool
+	partners     map[string]auth.Place
 
 	version     uint32                // of the cluster
 	platforms   map[string]visit.Kind // including retired ones
@@ -93,6 +97,9 @@ func readView(r raftstore.Reader) (*View, error) {
 	v.spaces = map[string]bool{}
 	for _, space := range spaces {
 		v.spaces[space.GetName()] = true
+	}
+	if err := v.readPlaces(r); err != nil {
+		return nil, err
 	}
 	v.names = sync.OnceValue(func() safety.Names {
 		own := make([]string, 0, len(v.Domains))

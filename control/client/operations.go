@@ -24,6 +24,78 @@ func (c *Client) AcceptInvitation(ctx context.Context, r AcceptInvitationRequest
 	return fetch[Session](ctx, c, Call{Method: http.MethodPost, Path: "/v1/invitations/accept", Body: r.Body, NoKey: true})
 }
 
+// AdoptCampaignRequest holds the parameters of AdoptCampaign.
+type AdoptCampaignRequest struct {
+	// Name of the campaign: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+}
+
+// AdoptCampaign is POST /v1/campaigns/{name}/adopt: adopt a campaign, so that its
+// reports, alarms and shared pages go on with your rights. It acts only while whoever
+// created it and whoever last changed it still have the rights for that, with the
+// tokens that they used. You take the place of both.
+func (c *Client) AdoptCampaign(ctx context.Context, r AdoptCampaignRequest) (*Campaign, *Response, error) {
+	return fetch[Campaign](ctx, c, Call{Method: http.MethodPost, Path: "/v1/campaigns/" + url.PathEscape(r.Name) + "/adopt", Change: r.Change})
+}
+
+// AdoptPartnerRequest holds the parameters of AdoptPartner.
+type AdoptPartnerRequest struct {
+	// Name of the partner: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+}
+
+// AdoptPartner is POST /v1/partners/{name}/adopt: adopt a partner, so that their page
+// opens with your rights. It acts only while whoever created it and whoever last
+// changed it still have the rights for that, with the tokens that they used. You take
+// the place of both.
+func (c *Client) AdoptPartner(ctx context.Context, r AdoptPartnerRequest) (*Partner, *Response, error) {
+	return fetch[Partner](ctx, c, Call{Method: http.MethodPost, Path: "/v1/partners/" + url.PathEscape(r.Name) + "/adopt", Change: r.Change})
+}
+
+// AdoptShareRequest holds the parameters of AdoptShare.
+type AdoptShareRequest struct {
+	// Name of the share: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+}
+
+// AdoptShare is POST /v1/shares/{name}/adopt: adopt a shared page, so that it opens
+// with your rights. It acts only while whoever created it and whoever last changed it
+// still have the rights for that, with the tokens that they used. You take the place of
+// both.
+func (c *Client) AdoptShare(ctx context.Context, r AdoptShareRequest) (*Share, *Response, error) {
+	return fetch[Share](ctx, c, Call{Method: http.MethodPost, Path: "/v1/shares/" + url.PathEscape(r.Name) + "/adopt", Change: r.Change})
+}
+
+// AdoptWebhookRequest holds the parameters of AdoptWebhook.
+type AdoptWebhookRequest struct {
+	// Name of the webhook: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+}
+
+// AdoptWebhook is POST /v1/webhooks/{name}/adopt: adopt a webhook, so that its events
+// are delivered with your rights. It acts only while whoever created it and whoever
+// last changed it still have the rights for that, with the tokens that they used. You
+// take the place of both.
+func (c *Client) AdoptWebhook(ctx context.Context, r AdoptWebhookRequest) (*Webhook, *Response, error) {
+	return fetch[Webhook](ctx, c, Call{Method: http.MethodPost, Path: "/v1/webhooks/" + url.PathEscape(r.Name) + "/adopt", Change: r.Change})
+}
+
 // ApproveApplicantRequest holds the parameters of ApproveApplicant.
 type ApproveApplicantRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
@@ -1289,11 +1361,19 @@ func (c *Client) GetCluster(ctx context.Context) (*ClusterStatus, *Response, err
 	return fetch[ClusterStatus](ctx, c, Call{Method: http.MethodGet, Path: "/v1/cluster"})
 }
 
+// GetCustomerKeyRequest holds the parameters of GetCustomerKey.
+type GetCustomerKeyRequest struct {
+	// Domain that the customers belong to; default: the default domain.
+	Domain string `query:"domain"`
+}
+
 // GetCustomerKey is GET /v1/customers/key: show the key that turns phone numbers into
 // ids. Never send phone numbers. Instead, use the HMAC-SHA-256 of the number with this
-// key, in hexadecimal, as the customer's id. Write the number like +8613800138000.
-func (c *Client) GetCustomerKey(ctx context.Context) (*CustomerKeyResult, *Response, error) {
-	return fetch[CustomerKeyResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/customers/key"})
+// key, in hexadecimal, as the customer's id. Write the number like +8613800138000. Each
+// domain has its own key, except that domains registered before cluster version 8 share
+// one.
+func (c *Client) GetCustomerKey(ctx context.Context, r GetCustomerKeyRequest) (*CustomerKeyResult, *Response, error) {
+	return fetch[CustomerKeyResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/customers/key", Query: query(r)})
 }
 
 // GetDomainFileRequest holds the parameters of GetDomainFile.

@@ -265,6 +265,12 @@ type Campaign struct {
 	// The campaign's links, such as go.example.com/poster.
 	Links []string `json:"links,omitempty"`
 	Name  string   `json:"name"`
+	// Its reports, alarms and shared pages are paused, because whoever created or last
+	// changed it can no longer see its place. They go on once somebody adopts it.
+	Orphaned bool `json:"orphaned,omitempty"`
+	// Where it belongs, which is fixed when it is created. Its figures are those of that
+	// place, whoever looks at them.
+	Place *CampaignPlace `json:"place"`
 	// Revision of the last change, in the form epoch.index.
 	Revision string `json:"revision"`
 	// The campaign's links are those in this space.
@@ -341,6 +347,15 @@ type CampaignPatch struct {
 	Title Patch[string] `json:"title,omitzero"`
 	// The campaign's clicks are those with this utm_campaign.
 	UTMCampaign Patch[string] `json:"utm_campaign,omitzero"`
+}
+
+type CampaignPlace struct {
+	// Absent: any domain.
+	Domain string `json:"domain,omitempty"`
+	// Only the links there that its creator could change count.
+	Partial bool `json:"partial,omitempty"`
+	// Absent: any space, or none.
+	Space string `json:"space,omitempty"`
 }
 
 type Canary struct {
@@ -717,6 +732,9 @@ type ConversionProblem struct {
 }
 
 type ConversionResult struct {
+	// Why the report changed nothing: its number belongs to an order of another space.
+	// Absent: it was used.
+	Ignored string `json:"ignored,omitempty"`
 	// Whether the order had already been reported. It still counts only once.
 	Known bool `json:"known"`
 }
@@ -737,8 +755,9 @@ type CreateConversionInput struct {
 	Domain *string `json:"domain,omitempty"`
 	// What the customer did, such as order or sign-up.
 	Name *string `json:"name,omitempty"`
-	// Order number. On each domain an order counts once, however often it is reported;
-	// without a number, every report counts.
+	// Order number. On each domain an order counts once, however often it is reported, or
+	// once in each space if the token is limited to one; without a number, every report
+	// counts.
 	Order *string `json:"order,omitempty"`
 	// Total amount of the order that has been refunded so far.
 	Refunded *float64 `json:"refunded,omitempty"`
@@ -831,6 +850,8 @@ type Customer struct {
 }
 
 type CustomerKeyResult struct {
+	// Domain that the key is for.
+	Domain string `json:"domain"`
 	// Key, in hexadecimal.
 	Key string `json:"key"`
 }
@@ -1374,6 +1395,9 @@ type Explanation struct {
 	Facts map[string]json.RawMessage `json:"facts"`
 	// The filters that ran, in order; the last one decided unless it passed.
 	Filters []ExplainedFilter `json:"filters"`
+	// Slug of the link that was found, which differs from slug for an alias, a path below a
+	// link, or stray characters; absent: none.
+	Link string `json:"link,omitempty"`
 	// Destination URL.
 	Location string `json:"location,omitempty"`
 	// Number of this visit to the link; absent when no route depends on it.
@@ -1644,8 +1668,8 @@ type GroupRole struct {
 	// own links and those of their spaces; viewer: sees links and figures; creator: only
 	// creates links. One of owner, editor, member, viewer, creator.
 	Role string `json:"role"`
-	// Limits the role to links in this space. Without domain and space, the role is for all
-	// links.
+	// Limits the role to links in this space; with domain, to those of the space on that
+	// domain. Without domain and space, the role is for all links.
 	Space string `json:"space,omitempty"`
 	// Only for creators: tags that all their links get.
 	Tags []string `json:"tags,omitempty"`
@@ -1813,7 +1837,8 @@ type InvitationFields struct {
 	// Role that the person gets; required unless "user" is given. One of owner, editor,
 	// member, viewer, creator.
 	Role *string `json:"role,omitempty"`
-	// Limits the role to links in this space.
+	// Limits the role to links in this space; with domain, to those of the space on that
+	// domain.
 	Space *string `json:"space,omitempty"`
 	// Only for creators: tags that all their links get.
 	Tags []string `json:"tags,omitempty"`
@@ -2350,7 +2375,7 @@ type ListBlocklistsResult struct {
 }
 
 type ListCampaignsResult struct {
-	// Campaigns whose links you can see, sorted by name.
+	// Campaigns whose whole place you can see, sorted by name.
 	Campaigns []Campaign `json:"campaigns"`
 	// Cursor for the next page; absent on the last.
 	NextCursor string `json:"next_cursor,omitempty"`
@@ -2517,7 +2542,8 @@ type ListSessionsResult struct {
 }
 
 type ListSharesResult struct {
-	// Pages that you created, or all of them if you can see all links.
+	// Pages that you created, and those whose links you can all change; all of them if you
+	// can see all links.
 	Shares []Share `json:"shares"`
 }
 
@@ -2982,6 +3008,8 @@ type NewToken struct {
 	Rotated bool `json:"rotated,omitempty"`
 	// Scopes of the token.
 	Scopes []string `json:"scopes"`
+	// Space that it is limited to; absent: none.
+	Space string `json:"space,omitempty"`
 	// The token. It is not shown again.
 	Token string `json:"token"`
 	// Id of the user that the token belongs to. The token never has more rights than they
@@ -3091,6 +3119,10 @@ type Partner struct {
 	Name string `json:"name"`
 	// Give the partner's page a new address; the old one stops working.
 	NewPage bool `json:"new_page,omitempty"`
+	// The partner's page is paused, because whoever created or last changed the partner no
+	// longer manages partners on its domain. It opens again once somebody adopts the
+	// partner. Orders still count.
+	Orphaned bool `json:"orphaned,omitempty"`
 	// True if new orders earn no commission.
 	Paused bool `json:"paused,omitempty"`
 	// How the partner is paid, such as an account number; shown in your monthly list of
@@ -3101,6 +3133,10 @@ type Partner struct {
 	// Percentage of an order's value that the partner gets. A change applies to later
 	// orders.
 	Share float64 `json:"share,omitempty"`
+	// Only links in this space count, and its members can give them the partner's tag;
+	// default: all links of the domain, which only those can tag who may change all of
+	// them. Domain and space are fixed when the partner is created.
+	Space string `json:"space,omitempty"`
 	// The partner's links are those with this tag. Orders only count if they arrive after
 	// the link was tagged.
 	Tag string `json:"tag"`
@@ -3135,6 +3171,10 @@ type PartnerFields struct {
 	// Percentage of an order's value that the partner gets. A change applies to later
 	// orders.
 	Share *float64 `json:"share,omitempty"`
+	// Only links in this space count, and its members can give them the partner's tag;
+	// default: all links of the domain, which only those can tag who may change all of
+	// them. Domain and space are fixed when the partner is created.
+	Space *string `json:"space,omitempty"`
 	// Display name.
 	Title *string `json:"title,omitempty"`
 	// Number of days after the click during which an order counts.
@@ -3623,7 +3663,7 @@ type Reach struct {
 	Domains []string `json:"domains"`
 	// Whether you can see your own links.
 	Own bool `json:"own"`
-	// All links in these spaces.
+	// All links in these spaces, on the domains of your roles there.
 	Spaces []string `json:"spaces"`
 }
 
@@ -3763,8 +3803,8 @@ type RoleFields struct {
 	// own links and those of their spaces; viewer: sees links and figures; creator: only
 	// creates links. One of owner, editor, member, viewer, creator.
 	Role string `json:"role"`
-	// Limits the role to links in this space. Without domain and space, the role is for all
-	// links.
+	// Limits the role to links in this space; with domain, to those of the space on that
+	// domain. Without domain and space, the role is for all links.
 	Space string `json:"space,omitempty"`
 	// Only for creators: tags that all their links get.
 	Tags []string `json:"tags,omitempty"`
@@ -3876,6 +3916,8 @@ type Session struct {
 	Rate float64 `json:"rate,omitempty"`
 	// Scopes of the token.
 	Scopes []string `json:"scopes"`
+	// Space that it is limited to; absent: none.
+	Space string `json:"space,omitempty"`
 	// Id of the token that the session was opened with; when the token ends, so does the
 	// session. In the response to a program that signs in with a password: the session's
 	// own token, which is not shown again; empty for browsers, which get a cookie.
@@ -3909,14 +3951,17 @@ type SessionCodeResult struct {
 type Share struct {
 	Campaign  string    `json:"campaign,omitempty"`
 	CreatedAt time.Time `json:"created_at"`
-	// The page no longer opens, because the person who shared it has left or can no longer
-	// see all of its results, or because its link was replaced by another one.
+	// The page does not open, because it is orphaned, or because its link was replaced by
+	// another one.
 	Ended       bool `json:"ended,omitempty"`
 	HasPassword bool `json:"has_password"`
 	// The page does not show the value of orders.
 	HideValues bool   `json:"hide_values,omitempty"`
 	Link       string `json:"link,omitempty"`
 	Name       string `json:"name"`
+	// The page is paused, because whoever shared it, or an author of its campaign, can no
+	// longer see all of its results. It opens again once somebody adopts it.
+	Orphaned bool `json:"orphaned,omitempty"`
 	// Revision of the last change, in the form epoch.index.
 	Revision string `json:"revision"`
 	Space    string `json:"space,omitempty"`
@@ -4215,6 +4260,8 @@ type Token struct {
 	Rotated bool `json:"rotated,omitempty"`
 	// Scopes of the token.
 	Scopes []string `json:"scopes"`
+	// Space that it is limited to; absent: none.
+	Space string `json:"space,omitempty"`
 	// Id of the user that the token belongs to. The token never has more rights than they
 	// do, and stops working when they leave. Absent: it belongs to a service.
 	User string `json:"user,omitempty"`
@@ -4243,6 +4290,10 @@ type TokenFields struct {
 	Rate *float64 `json:"rate,omitempty"`
 	// Scopes of the token; default: links:read and links:write. admin includes all others.
 	Scopes []string `json:"scopes,omitempty"`
+	// Limits the token to the links in this space, which is possible only with the scopes
+	// links:read, links:write, clicks:read and sales:write. The numbers of the orders that
+	// it reports count separately from those of other spaces.
+	Space *string `json:"space,omitempty"`
 	// Value of the token, which must be chosen at random; default: a new one is generated.
 	// If a token already has this value, its fields are replaced by those of the request.
 	Token *string `json:"token,omitempty"`
@@ -4420,6 +4471,9 @@ type Webhook struct {
 	// in parallel. strict: all events arrive in order, one request after another. One of
 	// link, strict.
 	Order string `json:"order"`
+	// Events wait, because whoever created or last changed it is no longer an owner of
+	// everything. They are delivered once somebody adopts it.
+	Orphaned bool `json:"orphaned,omitempty"`
 	// Events wait until it is resumed.
 	Paused bool `json:"paused"`
 	// Revision of the last change, in the form epoch.index.

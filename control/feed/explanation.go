@@ -12,6 +12,7 @@ type Explanation struct {
 	Revision  link.Revision     `json:"revision" doc:"Revision of the edge's data, in the form epoch.index."`
 	Domain    string            `json:"domain" doc:"The domain that responds."`
 	Slug      string            `json:"slug"`
+	Link      string            `json:"link,omitempty" doc:"Slug of the link that was found, which differs from slug for an alias, a path below a link, or stray characters; absent: none."`
 	Answer    string            `json:"answer" doc:"The response in one word, such as redirected, denied, guided, routed, not-found, expired or paused."`
 	Status    int               `json:"status" doc:"Status code of the response."`
 	Location  string            `json:"location,omitempty" doc:"Destination URL."`

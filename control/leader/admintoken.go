@@ -146,7 +146,7 @@ func (l *Leader) ensureToken(r raftstore.Reader) ([]*statepb.Operation, error) {
 		replaced = replaced[1:]
 	default:
 		ops = append(ops, &statepb.Operation{Operation: &statepb.Operation_PutToken{PutToken: &statepb.PutToken{
-			Token: &statepb.Token{Id: auth.ID(hash), Name: "admin", Hash: hash},
+			Token: &statepb.Token{Id: auth.ID(hash), Name: "admin", Hash: hash, Succeeds: state.Predecessors(replaced)},
 		}}})
 	}
 	for _, t := range replaced {

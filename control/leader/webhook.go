@@ -29,12 +29,21 @@ func (o webhookStore) Outboxes(ctx context.Context) (all []webhook.Outbox, err e
 			return err
 		}
 		hooks, err := state.Webhooks(r)
+		if err != nil {
+			return err
+		}
+		mandates := state.NewMandates(r, o.node.Now())
 		for _, w := range hooks {
+			holds, err := mandates.Holds(w.Mandate())
+			if err != nil {
+				return err
+			}
 			all = append(all, webhook.Outbox{
-				Webhook: w.Webhook, Revision: w.Revision, Waiting: w.Waiting(), Dropped: w.Outbox.GetDropped(), GivenUp: w.Outbox.GetGivenUp(), InOrder: !logged,
+				Webhook: w.Webhook, Revision: w.Revision, Orphaned: !holds, InOrder: !logged,
+				Waiting: w.Waiting(), Dropped: w.Outbox.GetDropped(), GivenUp: w.Outbox.GetGivenUp(),
 			})
 		}
-		return err
+		return nil
 	})
 	return all, err
 }

@@ -302,7 +302,29 @@ func (b *block) narrow(q *query) (found places) {
 			return found
 		}
 	}
-	return found
+	if q.within == nil {
+		return found
+	}
+	var within places
+	for _, terms := range q.within {
+		some := b.withAll(found, terms)
+		for i := range within {
+			within[i] |= some[i]
+		}
+	}
+	return within
+}
+
+// withAll returns those of some rows that have all terms.
+func (b *block) withAll(rows places, terms []uint32) places {
+	for _, term := range terms {
+		var some places
+		some.addWith(b, term)
+		for i := range rows {
+			rows[i] &= some[i]
+		}
+	}
+	return rows
 }
 
 func (b *block) all() (all places) {

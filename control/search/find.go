@@ -37,6 +37,7 @@ type Page struct {
 type query struct {
 	text   []byte
 	groups [][]uint32 // a match must have at least one term of each group
+	within [][]uint32 // a match must have all terms of one of these; nil: there is no such limit
 	bits   []uint32   // signature bits that a block with a match must have
 }
 
@@ -93,7 +94,28 @@ func (x *Index) query(asked state.LinkQuery) (q *query, possible bool) {
 		q.groups = append(q.groups, numbers)
 	}
 	slices.SortStableFunc(q.groups, func(a, b []uint32) int { return cmp.Compare(len(a), len(b)) })
-	return q, true
+	if asked.See == nil {
+		return q, true
+	}
+	for _, terms := range asked.PlaceTerms() {
+		if numbers, known := x.numbersOf(terms); known {
+			q.within = append(q.within, numbers)
+		}
+	}
+	return q, q.within != nil
+}
+
+// numbersOf returns the numbers of terms, and false if no link has one of them.
+func (x *Index) numbersOf(terms []string) ([]uint32, bool) {
+	numbers := make([]uint32, len(terms))
+	for i, term := range terms {
+		number, known := x.terms[term]
+		if !known {
+			return nil, false
+		}
+		numbers[i] = number
+	}
+	return numbers, true
 }
 
 func (x *Index) newest(q *query, after *Position, limit int) (page Page) {
@@ -120,7 +142,7 @@ func (x *Index) newest(q *query, after *Position, limit int) (page Page) {
 
 // total counts the matches of a query. For a common text it samples blocks and returns an estimate.
 func (x *Index) total(q *query) (total int, exact bool) {
-	if len(q.text) == 0 && len(q.groups) == 0 {
+	if len(q.text) == 0 && len(q.groups) == 0 && q.within == nil {
 		return x.rows, true
 	}
 	const step = 7919 // a prime, so that every block is visited once

@@ -111,6 +111,11 @@ func (a *applier) raiseClusterVersion(to *statepb.RaiseClusterVersion) (*statepb
 	if now >= PeopleVersion && now < erasureVersion && to.GetVersion() >= erasureVersion {
 		a.markForgetting() // for those who were forgotten before
 	}
+	if now < PlacesVersion && to.GetVersion() >= PlacesVersion {
+		if err := a.placeCampaigns(); err != nil {
+			return nil, err
+		}
+	}
 	if to.GetVersion() >= firstAuditedVersion {
 		a.audit.Entities = append(a.audit.Entities, &statepb.AuditEntity{
 			Action: "raise-cluster-version", Name: strconv.Itoa(int(to.GetVersion())),

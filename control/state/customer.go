@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/clicks"
+	"suodi/control/feed"
 	"suodi/control/feed/feedpb"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -23,6 +24,7 @@ const (
 	customerByNumber = 'n'
 	customerBook     = 'm'
 	customerTiers    = 't'
+	customerOwnKey   = 'k'
 )
 
 // CustomerRange is how many numbers of customers begin a new range with each epoch: a restored backup lacks the latest
@@ -40,6 +42,36 @@ func customerIDKey(domain, id string) []byte {
 
 func customerKey(number uint32) []byte {
 	return key(prefixSale, []byte{customerByNumber}, binary.BigEndian.AppendUint32(nil, number))
+}
+
+func ownCustomerKey(domain string) []byte {
+	return key(prefixSale, []byte{customerOwnKey}, []byte(domain))
+}
+
+// giveCustomerKey stores that a new domain hashes phone numbers with a key of its own.
+func (a *applier) giveCustomerKey(domain string) error {
+	placed, err := a.hasPlaces()
+	if placed {
+		a.batch.Set(ownCustomerKey(domain), nil)
+	}
+	return err
+}
+
+// CustomerKey returns the key with which a domain's customers' phone numbers become ids. Domains from before
+// PlacesVersion share one, since the ids that are stored were made with it.
+func CustomerKey(r raftstore.Reader, domain string) ([]byte, error) {
+	secret, err := Secret(r)
+	if err != nil {
+		return nil, err
+	}
+	_, own, err := r.Get(ownCustomerKey(domain))
+	if err != nil {
+		return nil, err
+	}
+	if own {
+		return feed.DeriveKey(secret, feed.PurposeCustomer+"/"+domain)
+	}
+	return feed.DeriveKey(secret, feed.PurposeCustomer)
 }
 
 // Customers returns how many customers there have been, and how often they and sales have changed.
@@ -157,7 +189,9 @@ func lastClick(a, b interface{ GetClick() []byte }) []byte {
 // noteBuyer replaces a customer's id in a sale by the number, and stores the click that the sale came from. One
 // whose click is not known gets the last one before it that is known of the customer: a visit by a link of their own, or
 // the click of another sale.
-func (a *applier) noteBuyer(sale *feedpb.Sale) error {
+//
+// If the report is limited to a space, only a click in that space is taken.
+func (a *applier) noteBuyer(sale *feedpb.Sale, space string) error {
 	id := string(sale.GetCustomer())
 	if sale.Customer = nil; id == "" {
 		return nil
@@ -179,6 +213,15 @@ func (a *applier) noteBuyer(sale *feedpb.Sale) error {
 	for _, click := range append(c.GetOpened(), c.GetClick()) {
 		if clicked, err := clicks.OriginTime(click); err == nil && clicked <= sale.GetAt() && sale.GetAt()-clicked <= clickCounts && bytes.Compare(click, guess) > 0 {
 			guess = click
+		}
+	}
+	if guess != nil && space != "" {
+		guessed, _, err := a.spaceOfClick(guess)
+		if err != nil {
+			return err
+		}
+		if guessed != space {
+			guess = nil
 		}
 	}
 	if guess != nil {

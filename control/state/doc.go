@@ -44,6 +44,7 @@
 //	$ n number(4)             Customer
 //	$ m                       CustomerBook
 //	$ t domain                Tiers
+//	$ k domain                                  domains whose customers' ids are made with a key of their own
 //	$ p name 00 day(2) id(16) Commission        of a partner, by the order
 //	= name                    rev Partner
 //	d name 00 path            rev feed.DomainFile served by a domain at a path

@@ -29,6 +29,9 @@ func (a *applier) putDomain(op *statepb.PutDomain) (*statepb.Outcome, error) {
 		if c, err := GetCertificate(a.batch, d.GetName()); err != nil || c != nil && c.GetConsole() {
 			return refuse(statepb.Refusal_REFUSAL_CONSOLE_NAME, d.GetName()), err
 		}
+		if err := a.giveCustomerKey(d.GetName()); err != nil {
+			return nil, err
+		}
 	}
 	domains, err := Domains(a.batch)
 	if err != nil {

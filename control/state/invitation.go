@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/auth"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
@@ -63,7 +64,23 @@ func (a *applier) putInvitation(op *statepb.PutInvitation) (*statepb.Outcome, er
 		return refuse(statepb.Refusal_REFUSAL_FULL, "invitations"), nil
 	}
 	i.CreatedAt, i.CreatedBy = a.command.GetTime(), a.command.GetActor()
+	author, err := a.author()
+	if err != nil {
+		return nil, err
+	}
+	if author != nil {
+		i.Author = author.stored(true)
+	}
 	return a.done(), a.set(invitationKey(i.GetHash()), i)
+}
+
+// InvitationMandate returns what an invitation needs to be accepted: its author could still make it.
+func InvitationMandate(i *statepb.Invitation) Mandate {
+	author := cmp.Or(i.GetAuthor(), &statepb.Author{Id: i.GetCreatedBy()})
+	return Mandate{authors: []*statepb.Author{author}, needs: func(grant auth.Grant) bool {
+		forOneself := i.GetUser() != "" && i.GetUser() == i.GetCreatedBy() // a link for a forgotten password
+		return forOneself || grant.Manages(i.GetRole().GetDomain(), i.GetRole().GetSpace())
+	}}
 }
 
 func (a *applier) withdrawInvitation(op *statepb.DeleteInvitation) (*statepb.Outcome, error) {
@@ -107,6 +124,9 @@ func (a *applier) spendInvitation(hash []byte, u *statepb.User) (*statepb.Outcom
 	}
 	i, err := GetInvitation(a.batch, hash, a.command.GetTime())
 	if err != nil || i == nil || i.GetUser() != "" && i.GetUser() != u.GetId() {
+		return refuse(statepb.Refusal_REFUSAL_INVITATION_SPENT, ""), err
+	}
+	if holds, err := a.mandateHolds(InvitationMandate(i)); err != nil || !holds {
 		return refuse(statepb.Refusal_REFUSAL_INVITATION_SPENT, ""), err
 	}
 	if i.GetUser() == "" && (len(u.GetRoles()) != 1 || !proto.Equal(u.GetRoles()[0], i.GetRole())) {

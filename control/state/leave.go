@@ -109,7 +109,9 @@ func Inherit(heir, u *statepb.User) (changes bool) {
 		}
 		role = proto.CloneOf(role)
 		role.FromGroups = false
-		i := slices.IndexFunc(heir.GetRoles(), func(r *statepb.Role) bool { return r.GetSpace() == role.GetSpace() })
+		i := slices.IndexFunc(heir.GetRoles(), func(r *statepb.Role) bool {
+			return r.GetSpace() == role.GetSpace() && r.GetDomain() == role.GetDomain()
+		})
 		switch {
 		case i < 0:
 			heir.Roles = append(heir.Roles, role)

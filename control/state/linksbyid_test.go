@@ -30,7 +30,7 @@ func TestLinksByIDMatch(t *testing.T) {
 			{state.LinkQuery{}, 1},
 			{state.LinkQuery{Text: "example"}, 1},
 			{state.LinkQuery{Tag: "x"}, 0},
-			{state.LinkQuery{See: &auth.Reach{Spaces: []string{"brand"}}}, 0},
+			{state.LinkQuery{See: auth.NewReach(auth.Place{Space: "brand"})}, 0},
 		} {
 			if links, err := state.LinksByID(r, []uint64{id, id + 1}, test.query); err != nil || len(links) != test.found {
 				t.Errorf("%+v: %d links, %v", test.query, len(links), err)

@@ -133,6 +133,12 @@ func (o *operation) within(domains func(*statepb.Operation) []string) *operation
 	return o
 }
 
+// needing sets the function that returns the cluster version that an operation's fields require.
+func (o *operation) needing(versionOf func(*statepb.Operation) uint32) *operation {
+	o.versionOf = versionOf
+	return o
+}
+
 // domainsOf returns the domains that an operation is limited to.
 func (o *operation) domainsOf(op *statepb.Operation) []string {
 	if o.domains != nil {

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/auth"
 	"suodi/control/clicks"
 	"suodi/control/feed/feedpb"
 	"suodi/control/link"
@@ -40,15 +41,28 @@ type Partner struct {
 
 var partners = &kind[statepb.Partner, *statepb.Partner]{
 	one: "partner", many: "partners", owned: true, most: MaxPartners, full: statepb.Refusal_REFUSAL_FULL, version: customerVersion,
-	key:   func(name string) []byte { return key(prefixPartner, []byte(name)) },
-	stamp: func(p *statepb.Partner) stamped { return stamped{&p.CreatedAt, &p.UpdatedAt, &p.UpdatedBy} },
+	key:     func(name string) []byte { return key(prefixPartner, []byte(name)) },
+	stamp:   func(p *statepb.Partner) stamped { return stamped{&p.CreatedAt, &p.UpdatedAt, &p.UpdatedBy} },
+	authors: func(p *statepb.Partner) **statepb.Authorship { return &p.Authorship },
+	stored:  func(a *applier, _ *statepb.Partner) error { return a.notePlaces() },
 	gone: func(a *applier, name string) error {
 		for _, table := range []byte{commissionOf, commissionsAt} {
 			from := key(prefixSale, []byte{table}, []byte(name), []byte{0})
 			a.batch.DeleteRange(from, end(from))
 		}
-		return nil
+		return a.notePlaces()
 	},
+}
+
+// Place returns where a partner's links are.
+func (p *Partner) Place() auth.Place { return auth.Place{Domain: p.GetDomain(), Space: p.GetSpace()} }
+
+// Mandate returns what a partner's page needs to open.
+func (p *Partner) Mandate() Mandate {
+	return lastingMandate(authorsOf(p.Partner, p.GetAuthorship()), func(grant auth.Grant) bool {
+		hasScope := grant.Has(auth.CustomersRead) || grant.Has(auth.CustomersWrite)
+		return hasScope && grant.OfEditedDomains().Reaches(p.GetDomain())
+	})
 }
 
 // Partners returns some of the partners on domains that see admits, by name: those after the name after, and no more
@@ -85,6 +99,9 @@ func keepPartner(a *applier, op *statepb.PutPartner, old *statepb.Partner) {
 		}
 	}
 	p.Terms = terms
+	if old.GetName() != "" {
+		p.Space = old.GetSpace()
+	}
 	if old.GetSecret() != "" && !op.GetRenew() {
 		p.Secret = old.GetSecret()
 	}
@@ -132,7 +149,7 @@ func (a *applier) findPartner(sale *feedpb.Sale) error {
 			if err != nil {
 				return err
 			}
-			if p != nil && !p.GetPaused() && p.GetDomain() == sale.GetDomain() {
+			if p != nil && !p.GetPaused() && p.Place().Contains(auth.Place{Domain: sale.GetDomain(), Space: l.Space}) {
 				sale.Partner = name
 				return nil
 			}

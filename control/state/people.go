@@ -113,7 +113,7 @@ func Posts(u *statepb.User) []people.Post {
 // GrantOfUser returns what a user may do; nothing for one who has left.
 func GrantOfUser(u *statepb.User) auth.Grant {
 	if u.GetLeftAt() != 0 {
-		return auth.Grant{See: &auth.Reach{}, Change: &auth.Reach{}, Make: &auth.Reach{}}
+		return auth.Nothing()
 	}
 	return people.Grant(Posts(u), OwnIDs(u))
 }
@@ -171,7 +171,8 @@ func HolderOf(r raftstore.Reader, t *statepb.Token, now int64) (*Holder, error) 
 	} else {
 		h.Grant = GrantOfUser(h.User.User).Narrow(h.Grant)
 	}
-	return h, nil
+	h.Grant.Tags, err = PrescribedTags(r, h.User.GetRoles()...)
+	return h, err
 }
 
 func isOwner(u *statepb.User) bool {
@@ -294,6 +295,11 @@ func (a *applier) writeUser(u, was *statepb.User) error {
 	}
 	if err := errors.Join(a.endApplications(u, was), a.endResetLinks(u, was)); err != nil {
 		return err
+	}
+	if !slices.Equal(domainsOwnedBy(was), domainsOwnedBy(u)) {
+		if err := a.notePlaces(); err != nil {
+			return err
+		}
 	}
 	a.cache.token = nil
 	return a.set(userKey(u.GetId()), u)

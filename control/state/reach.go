@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -18,8 +19,9 @@ type seen struct {
 	see *auth.Reach
 }
 
-// Seen returns a reader without the links outside a reach.
+// Seen returns a reader without the links outside a reach, and with all others.
 func Seen(r raftstore.Reader, see *auth.Reach) raftstore.Reader {
+	r = whole(r)
 	if see == nil {
 		return r
 	}
@@ -92,18 +94,26 @@ func (s seen) only(all iter.Seq2[raftstore.Item, error]) iter.Seq2[raftstore.Ite
 // Reaches reports whether a link, also one in the trash, is in a reach; found is false when there is
 // none. The key may have any spelling of the slug.
 func Reaches(r raftstore.Reader, k link.Key, reach *auth.Reach) (is, found bool, err error) {
-	r = whole(r)
-	slug := k.Slug
-	if does, err := folds(r, string(k.Domain)); err != nil {
-		return false, false, err
-	} else if does {
-		slug = slug.Fold()
-	}
-	_, stored, _, err := linkOf(r, link.Key{Domain: k.Domain, Slug: slug}.Bytes())
+	stored, err := storedLinkAt(r, k)
 	if err != nil || stored == nil {
 		return false, false, err
 	}
 	return reach.Has(stored.GetDomain(), stored.GetSpace(), stored.GetCreatedBy()), true, nil
+}
+
+// storedLinkAt returns the link that has a slug in any spelling, or has it as an alias, whoever may see it and also
+// from the trash; nil: there is none.
+func storedLinkAt(r raftstore.Reader, k link.Key) (*statepb.Link, error) {
+	r = whole(r)
+	folded, err := folds(r, string(k.Domain))
+	if err != nil {
+		return nil, err
+	}
+	if folded {
+		k.Slug = k.Slug.Fold()
+	}
+	_, stored, _, err := linkOf(r, k.Bytes())
+	return stored, err
 }
 
 // ReachesEvent reports whether a link that an event is about is in a reach: the link as it is now, not
@@ -168,6 +178,7 @@ func (a *applier) checkLink(k link.Key, made *statepb.Link, creates bool) (*stat
 	case old.GetId() != 0 && a.grant.Make.Has(made.GetDomain(), made.GetSpace(), "") && !a.grant.Change.Has(made.GetDomain(), made.GetSpace(), a.command.GetActor()):
 		return refused, nil // what they make there has fixed tags
 	case made.GetSpace() == "":
+	case slices.Contains(a.grant.Home.All(), auth.Place{Domain: made.GetDomain(), Space: made.GetSpace()}):
 	case !a.grant.Change.HasSpace(made.GetSpace()) && (a.grant.Make == nil || !a.grant.Make.HasSpace(made.GetSpace())):
 		return refuse(statepb.Refusal_REFUSAL_NOT_YOURS, "space "+made.GetSpace()), nil
 	}

@@ -17,6 +17,7 @@ import (
 // affect how they apply an operation.
 var harmless = map[string]string{
 	"suodi.state.v1.Token.16":      "sessions, which only the API uses",
+	"suodi.state.v1.Token.1101":    "which admin tokens it succeeds, which is only asked by what needs a later version",
 	"suodi.state.v1.Session.1":     "the same",
 	"suodi.state.v1.Session.2":     "the same",
 	"suodi.state.v1.Session.3":     "the same",

@@ -60,8 +60,19 @@ func originOf(sale *feedpb.Sale) *clicks.Origin {
 // what a browser did, and refunds are noted. The outcome of a single known sale says that it was found.
 func (a *applier) addSales(op *statepb.AddSales) (*statepb.Outcome, error) {
 	known, sums := 0, changedSums{}
-	for _, sale := range op.GetSales() {
-		found, err := a.addSale(proto.CloneOf(sale), sums)
+	var foreign []uint32
+	for i, reported := range op.GetSales() {
+		sale := proto.CloneOf(reported)
+		belongs, err := a.identifySale(sale, op.GetSpace())
+		if err != nil {
+			return nil, err
+		}
+		if !belongs {
+			foreign = append(foreign, uint32(i))
+			known++
+			continue
+		}
+		found, err := a.addSale(sale, op.GetSpace(), sums)
 		if err != nil {
 			return nil, err
 		}
@@ -74,44 +85,36 @@ func (a *applier) addSales(op *statepb.AddSales) (*statepb.Outcome, error) {
 	}
 	out := a.done()
 	out.Found, out.Known = known > 0 && known == len(op.GetSales()), uint32(known)
+	out.Foreign = foreign
 	return out, nil
 }
 
-func (a *applier) addSale(sale *feedpb.Sale, sums changedSums) (known bool, err error) {
+func (a *applier) addSale(sale *feedpb.Sale, space string, sums changedSums) (known bool, err error) {
 	if sale.GetVisitor() != 0 {
 		return false, a.noteVisit(sale)
 	}
-	index := key(prefixSale, []byte{salePlace}, sale.GetId())
-	place, known, err := a.batch.Get(index)
+	old, err := a.storedSale(sale.GetId())
 	if err != nil {
 		return false, err
 	}
+	known = old != nil
 	if !sale.GetConfirmed() {
 		sale.Told = sale.GetAt()
 	}
 	ending, nobodys, clicked, noted := sale.GetEnding(), true, []byte(nil), []byte(nil)
 	if known {
-		at := key(prefixSale, []byte{saleAt}, place, sale.GetId())
-		value, _, err := a.batch.Get(at)
-		if err != nil {
-			return false, err
-		}
-		old, err := readSale(raftstore.Item{Key: at, Value: value})
-		if err != nil {
-			return false, err
-		}
-		a.batch.Delete(at) // its click may change, and with it its place
-		if err := sums.add(a.batch, old, -1); err != nil {
+		a.batch.Delete(old.key) // its click may change, and with it its place
+		if err := sums.add(a.batch, old.Sale, -1); err != nil {
 			return false, err
 		}
 		if nobodys, clicked = old.GetBuyer() == 0, old.GetClick(); old.GetPartner() != "" {
-			noted = commissionKey(old.GetPartner(), old)
+			noted = commissionKey(old.GetPartner(), old.Sale)
 		}
-		completeSale(old, sale)
-		sale = old
+		completeSale(old.Sale, sale)
+		sale = old.Sale
 	}
 	if nobodys { // else it stays theirs, even if they were forgotten
-		err = a.noteBuyer(sale)
+		err = a.noteBuyer(sale, space)
 	} else if !bytes.Equal(clicked, sale.GetClick()) {
 		err = a.noteClick(sale)
 	}
@@ -122,8 +125,8 @@ func (a *applier) addSale(sale *feedpb.Sale, sums changedSums) (known bool, err 
 		return false, err
 	}
 	o := originOf(sale)
-	place = placeOf(sale, o)
-	a.batch.Set(index, place)
+	place := placeOf(sale, o)
+	a.batch.Set(key(prefixSale, []byte{salePlace}, sale.GetId()), place)
 	if err := errors.Join(a.noteCommission(sale, ending, noted), sums.add(a.batch, sale, 1)); err != nil {
 		return false, err
 	}

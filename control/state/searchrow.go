@@ -56,8 +56,8 @@ const (
 // Term formats a term.
 func Term(kind TermKind, value string) string { return string(rune(kind)) + value }
 
-// AllTerms returns the terms of a query: every matching link has all of the first, and at least one
-// of each group.
+// AllTerms returns the terms of a query, except for those of PlaceTerms: every matching link has all of the first,
+// and at least one of each group.
 func (q LinkQuery) AllTerms() (all []string, groups [][]string) {
 	add := func(kind TermKind, value string) {
 		if value != "" {
@@ -85,19 +85,21 @@ func (q LinkQuery) AllTerms() (all []string, groups [][]string) {
 			groups = append(groups, terms)
 		}
 	}
-	if see := q.See; see != nil {
-		terms := []string{} // without any, nothing matches
-		for _, one := range []struct {
-			kind   TermKind
-			values []string
-		}{{TermDomain, see.Domains}, {TermSpace, see.Spaces}, {TermPerson, see.People}} {
-			for _, value := range one.values {
-				terms = append(terms, Term(one.kind, value))
+	return all, groups
+}
+
+// PlaceTerms returns the terms of each place that a query is limited to: every matching link has all terms of one
+// of them. It must not be called for a query whose See is nil.
+func (q LinkQuery) PlaceTerms() [][]string {
+	places := make([][]string, len(q.See.Places))
+	for i, place := range q.See.Places {
+		for kind, value := range map[TermKind]string{TermDomain: place.Domain, TermSpace: place.Space, TermPerson: place.Maker} {
+			if value != "" {
+				places[i] = append(places[i], Term(kind, value))
 			}
 		}
-		groups = append(groups, terms)
 	}
-	return all, groups
+	return places
 }
 
 func keyHash(flat []byte) uint64 {

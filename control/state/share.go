@@ -1,7 +1,6 @@
 package state
 
 import (
-	"errors"
 	"strings"
 
 	"suodi/control/auth"
@@ -17,64 +16,139 @@ const MaxShares = 10_000
 type Share struct {
 	*statepb.SharedPage
 	Revision link.Revision
-	// Ended says that who shared it can no longer see all that it shows, nor can the heir of one who has left, or that
-	// the name of its link now belongs to another one.
-	Ended bool
 }
 
 var shares = &kind[statepb.SharedPage, *statepb.SharedPage]{
 	one: "share", many: "shares", most: MaxShares, full: statepb.Refusal_REFUSAL_FULL, version: CampaignVersion,
-	key:   func(name string) []byte { return key(prefixShare, []byte(name)) },
-	stamp: func(s *statepb.SharedPage) stamped { return stamped{&s.CreatedAt, &s.UpdatedAt, &s.UpdatedBy} },
+	key:     func(name string) []byte { return key(prefixShare, []byte(name)) },
+	stamp:   func(s *statepb.SharedPage) stamped { return stamped{&s.CreatedAt, &s.UpdatedAt, &s.UpdatedBy} },
+	authors: func(s *statepb.SharedPage) **statepb.Authorship { return &s.Authorship },
 }
 
-// Grant returns what visitors of a shared page see: what who shared it could change then.
-func (s *Share) Grant() auth.Grant {
-	g := auth.Grant{Scopes: []auth.Scope{auth.ClicksRead}, Domains: s.GetDomains()}
-	if s.GetLimited() {
-		g.See = &auth.Reach{Domains: s.GetSeeDomains(), Spaces: s.GetSeeSpaces(), People: s.GetSeePeople()}
+func shareVersion(op *statepb.Operation) uint32 {
+	if op.GetPutShare().GetShare().GetReach() != nil {
+		return PlacesVersion
 	}
-	return g
+	return 1
 }
 
-// judge sets Ended. What services share does not end.
-func (s *Share) judge(r raftstore.Reader) error {
-	u, err := GetUser(r, s.GetUpdatedBy())
-	for err == nil && u != nil && u.GetHeir() != "" {
-		u, err = GetUser(r, u.GetHeir())
+// LimitShare stores in a new page which links its maker may change, since it never shows others. It uses the fields
+// that older nodes know wherever these can say it.
+func LimitShare(page *statepb.SharedPage, maker auth.Grant) {
+	page.Domains, page.Limited = maker.Domains, maker.Change != nil
+	if !page.Limited {
+		return
 	}
-	if err == nil && u != nil {
-		now := GrantOfUser(u.User)
-		if now.See != nil { // they see their own links in any role, too
-			now.See.People = append(now.See.People, OwnIDs(u.User)...)
+	for _, place := range maker.Change.Places {
+		switch place {
+		case auth.Place{Domain: place.Domain}:
+			page.SeeDomains = append(page.SeeDomains, place.Domain)
+		case auth.Place{Space: place.Space}:
+			page.SeeSpaces = append(page.SeeSpaces, place.Space)
+		case auth.Place{Maker: place.Maker}:
+			page.SeePeople = append(page.SeePeople, place.Maker)
+		default:
+			page.Reach = storeReach(maker.Change)
 		}
-		s.Ended = !now.Has(auth.ClicksRead) || !now.Sees(s.Grant())
 	}
-	domain, slug, _ := strings.Cut(s.GetLink(), "/")
-	l, failed := GetLink(r, link.Key{Domain: link.Domain(domain), Slug: link.Slug(slug)})
-	s.Ended = s.Ended || l != nil && l.CreatedAt.UnixNano() > s.GetCreatedAt()
-	return errors.Join(err, failed)
+}
+
+// limit returns the links that LimitShare stored.
+func (s *Share) limit() *auth.Reach {
+	onDomains := auth.OnDomains(s.GetDomains())
+	if s.GetReach() != nil {
+		return onDomains.Intersect(loadReach(s.GetReach()))
+	}
+	if !s.GetLimited() {
+		return onDomains
+	}
+	var places []auth.Place
+	for _, domain := range s.GetSeeDomains() {
+		places = append(places, auth.Place{Domain: domain})
+	}
+	for _, space := range s.GetSeeSpaces() {
+		places = append(places, auth.Place{Space: space})
+	}
+	for _, maker := range s.GetSeePeople() {
+		places = append(places, auth.Place{Maker: maker})
+	}
+	return onDomains.Intersect(auth.NewReach(places...))
+}
+
+// PageStanding is what a shared page may show at one moment.
+type PageStanding struct {
+	// Links are those whose figures it may show.
+	Links *auth.Reach
+	// Campaign is the one whose results it shows; nil: it shows something else.
+	Campaign *Campaign
+	// Mandate is the page's own. That of its campaign must hold as well.
+	Mandate Mandate
+	// Orphaned says that one of these mandates does not hold: the page is paused until somebody adopts it.
+	Orphaned bool
+	// Replaced says that the name of its link now belongs to another one, which ends the page.
+	Replaced bool
+}
+
+// Opens reports whether the page shows anything.
+func (p PageStanding) Opens() bool { return !p.Orphaned && !p.Replaced }
+
+// StandingOf returns what a shared page may show.
+func (m *Mandates) StandingOf(s *Share) (PageStanding, error) {
+	standing, shown, err := subjectOf(m.r, s)
+	if err != nil {
+		return standing, err
+	}
+	standing.Mandate = lastingMandate(authorsOf(s.SharedPage, s.GetAuthorship()), func(grant auth.Grant) bool {
+		return grant.Has(auth.ClicksRead) && grant.Visible().Covers(shown)
+	})
+	holds, err := m.Holds(standing.Mandate)
+	if holds && standing.Campaign != nil {
+		holds, err = m.Holds(standing.Campaign.Mandate())
+	}
+	standing.Orphaned = !holds
+	return standing, err
+}
+
+// subjectOf returns what is known of a page without its authors, and the narrowest set that has all links it shows.
+func subjectOf(r raftstore.Reader, s *Share) (PageStanding, *auth.Reach, error) {
+	standing := PageStanding{Links: s.limit()}
+	switch {
+	case s.GetCampaign() != "":
+		campaign, err := GetCampaign(r, s.GetCampaign())
+		if campaign != nil {
+			standing.Campaign = campaign
+			standing.Links = standing.Links.Intersect(campaign.Reach)
+		}
+		return standing, standing.Links, err
+	case s.GetLink() != "":
+		domain, slug, _ := strings.Cut(s.GetLink(), "/")
+		l, err := GetLink(r, link.Key{Domain: link.Domain(domain), Slug: link.Slug(slug)})
+		place := auth.Place{Domain: domain}
+		if l != nil {
+			standing.Replaced = l.CreatedAt.UnixNano() > s.GetCreatedAt()
+			place.Space, place.Maker = l.Space, l.CreatedBy
+		}
+		return standing, standing.Links.Intersect(auth.NewReach(place)), err
+	}
+	return standing, standing.Links.Intersect(auth.NewReach(auth.Place{Space: s.GetSpace()})), nil
 }
 
 // Shares returns the shared pages that see admits.
-func Shares(r raftstore.Reader, see func(*statepb.SharedPage) bool) (all []Share, err error) {
-	err = shares.page(r, "", 0, func(s *statepb.SharedPage, at link.Revision) {
-		if see(s) {
-			all = append(all, Share{SharedPage: s, Revision: at})
+func Shares(r raftstore.Reader, see func(*Share) bool) ([]Share, error) {
+	var all []Share
+	err := shares.page(r, "", 0, func(stored *statepb.SharedPage, at link.Revision) {
+		if share := (Share{SharedPage: stored, Revision: at}); see(&share) {
+			all = append(all, share)
 		}
 	})
-	for i := range all {
-		err = errors.Join(err, all[i].judge(r))
-	}
 	return all, err
 }
 
 // GetShare returns a shared page, nil when there is none of the name.
 func GetShare(r raftstore.Reader, name string) (*Share, error) {
-	s, at, err := shares.find(r, name)
-	if s == nil {
+	stored, at, err := shares.find(r, name)
+	if stored == nil {
 		return nil, err
 	}
-	share := &Share{SharedPage: s, Revision: at}
-	return share, share.judge(r)
+	return &Share{SharedPage: stored, Revision: at}, err
 }

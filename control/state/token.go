@@ -52,7 +52,7 @@ func (a *applier) admitHolder(t *statepb.Token) (admitted bool, err error) {
 		}
 	}
 	if opener.GetUser() == "" && opener.GetSession() == nil { // a service
-		a.grant = auth.Grant{Domains: t.GetDomains()} // the API has checked its scopes
+		a.grant = auth.TokenGrant(nil, t.GetDomains(), opener.GetSpace()) // the API has checked its scopes
 		return true, nil
 	}
 	holder, err := HolderOf(a.batch, t, a.command.GetTime())
@@ -268,14 +268,14 @@ func FindToken(r raftstore.Reader, id string) (*statepb.Token, error) {
 // GrantOf returns the permissions of a token. A token without scopes, from an older version, may do
 // everything.
 func GrantOf(t *statepb.Token) auth.Grant {
-	g := auth.Grant{Domains: t.GetDomains()}
+	var scopes []auth.Scope
 	for _, s := range t.GetScopes() {
-		g.Scopes = append(g.Scopes, auth.Scope(s))
+		scopes = append(scopes, auth.Scope(s))
 	}
-	if len(g.Scopes) == 0 {
-		g.Scopes = []auth.Scope{auth.Admin}
+	if len(scopes) == 0 {
+		scopes = []auth.Scope{auth.Admin}
 	}
-	return g
+	return auth.TokenGrant(scopes, t.GetDomains(), t.GetSpace())
 }
 
 // GetToken returns the token or session with this hash, nil when there is none.

@@ -106,7 +106,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 func (d *Dispatcher) employ(ctx context.Context, outboxes []Outbox, running *sync.WaitGroup) {
 	wanted := map[string]Outbox{}
 	for _, o := range outboxes {
-		if !o.Webhook.GetPaused() {
+		if !o.Webhook.GetPaused() && !o.Orphaned {
 			wanted[o.Webhook.GetName()] = o
 		}
 	}

@@ -23,6 +23,9 @@ import (
 type outbox struct {
 	webhook *statepb.Webhook
 	inOrder bool // only the oldest can be removed
+	// orphanFor is for how long after the first look its author is gone.
+	orphanFor time.Duration
+	looked    time.Time
 
 	mu      sync.Mutex
 	all     []*statepb.Event
@@ -44,7 +47,11 @@ func newOutbox(w *statepb.Webhook, events ...*statepb.Event) *outbox {
 func (o *outbox) Outboxes(context.Context) ([]webhook.Outbox, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return []webhook.Outbox{{Webhook: o.webhook, Waiting: uint64(o.waiting), InOrder: o.inOrder}}, nil
+	if o.looked.IsZero() {
+		o.looked = time.Now()
+	}
+	orphaned := time.Since(o.looked) < o.orphanFor
+	return []webhook.Outbox{{Webhook: o.webhook, Waiting: uint64(o.waiting), InOrder: o.inOrder, Orphaned: orphaned}}, nil
 }
 
 func (o *outbox) Events(_ context.Context, _ *statepb.Webhook, after uint64, most int) (events []webhook.Waiting, err error) {
@@ -374,5 +381,15 @@ func TestReportArrivesOnce(t *testing.T) {
 				t.Errorf("recorded %v", last)
 			}
 		})
+	}
+}
+
+// The events of a webhook whose author is gone wait until it is adopted.
+func TestOrphanWaits(t *testing.T) {
+	t.Parallel()
+	o := newOutbox(&statepb.Webhook{Name: "team", Url: "https://hooks.example.com/", Format: webhook.Generic}, events("a")...)
+	o.orphanFor = time.Minute
+	if took := o.run(t, func(*http.Request, string) (int, string) { return http.StatusOK, "" }, 0); took < o.orphanFor {
+		t.Errorf("delivered after %s", took)
 	}
 }

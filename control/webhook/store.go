@@ -16,6 +16,8 @@ type Outbox struct {
 	Dropped, GivenUp uint64        // events that were lost, since the webhook was made
 	// InOrder means that only the oldest event can be removed, as before an upgrade is finalized.
 	InOrder bool
+	// Orphaned means that an author of the webhook has lost the right to it: events wait until it is adopted.
+	Orphaned bool
 }
 
 // Waiting is an event in an outbox.

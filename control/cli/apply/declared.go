@@ -47,9 +47,9 @@ var kinds = []kind{
 	{"user", "users", "address", []string{"id", "initials", "address", "address_confirmed", "role", "has_password", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-user", true},
 	{"link", "links", "slug", nil, "create-link", false},
 	blocklistKind,
-	{"campaign", "campaigns", "name", []string{"name", "created_at", "created_by", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-campaign", false},
-	{"partner", "partners", "name", []string{"name", "tag", "url", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-partner", false},
-	{"webhook", "webhooks", "name", []string{"name", "has_secret", "secret_id", "waiting", "dropped", "given_up", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-webhook", false},
+	{"campaign", "campaigns", "name", []string{"name", "place", "orphaned", "created_at", "created_by", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-campaign", false},
+	{"partner", "partners", "name", []string{"name", "tag", "url", "orphaned", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-partner", false},
+	{"webhook", "webhooks", "name", []string{"name", "has_secret", "secret_id", "orphaned", "waiting", "dropped", "given_up", "created_at", "updated_at", "updated_by", "updated_by_name", "revision"}, "put-webhook", false},
 }
 
 // declared is one thing as files declare it.

@@ -745,6 +745,7 @@ type Operation struct {
 	//	*Operation_DeletePartner
 	//	*Operation_SettleCommissions
 	//	*Operation_PostToGroup
+	//	*Operation_Adopt
 	Operation     isOperation_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1723,6 +1724,15 @@ func (x *Operation) GetPostToGroup() *PostToGroup {
 	return nil
 }
 
+func (x *Operation) GetAdopt() *Adopt {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_Adopt); ok {
+			return x.Adopt
+		}
+	}
+	return nil
+}
+
 type isOperation_Operation interface {
 	isOperation_Operation()
 }
@@ -2143,6 +2153,10 @@ type Operation_PostToGroup struct {
 	PostToGroup *PostToGroup `protobuf:"bytes,940,opt,name=post_to_group,json=postToGroup,proto3,oneof"`
 }
 
+type Operation_Adopt struct {
+	Adopt *Adopt `protobuf:"bytes,1100,opt,name=adopt,proto3,oneof"`
+}
+
 func (*Operation_CreateLink) isOperation_Operation() {}
 
 func (*Operation_UpdateLink) isOperation_Operation() {}
@@ -2350,6 +2364,8 @@ func (*Operation_DeletePartner) isOperation_Operation() {}
 func (*Operation_SettleCommissions) isOperation_Operation() {}
 
 func (*Operation_PostToGroup) isOperation_Operation() {}
+
+func (*Operation_Adopt) isOperation_Operation() {}
 
 // KnownEdge is an edge that has connected and was not stopped in order since.
 type KnownEdge struct {
@@ -6024,6 +6040,7 @@ func (x *Announce) GetTags() []string {
 type AddSales struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Sales         []*feedpb.Sale         `protobuf:"bytes,1,rep,name=sales,proto3" json:"sales,omitempty"`
+	Space         string                 `protobuf:"bytes,1100,opt,name=space,proto3" json:"space,omitempty"` // that the token of the report is limited to; empty: none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6063,6 +6080,13 @@ func (x *AddSales) GetSales() []*feedpb.Sale {
 		return x.Sales
 	}
 	return nil
+}
+
+func (x *AddSales) GetSpace() string {
+	if x != nil {
+		return x.Space
+	}
+	return ""
 }
 
 // ChangeCustomers adds customers, so that links can be made for them, or changes what is known of them.
@@ -10705,11 +10729,12 @@ type Webhook struct {
 	UpdatedAt int64                  `protobuf:"varint,8,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
 	UpdatedBy string                 `protobuf:"bytes,9,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
 	// Only events for links on this domain, with this slug or alias, with this tag; empty: any.
-	Domain        string `protobuf:"bytes,10,opt,name=domain,proto3" json:"domain,omitempty"`
-	Slug          string `protobuf:"bytes,11,opt,name=slug,proto3" json:"slug,omitempty"`
-	Tag           string `protobuf:"bytes,12,opt,name=tag,proto3" json:"tag,omitempty"`
-	Parallel      bool   `protobuf:"varint,220,opt,name=parallel,proto3" json:"parallel,omitempty"` // events of different links may be delivered at once; false: one after another
-	Batch         uint32 `protobuf:"varint,221,opt,name=batch,proto3" json:"batch,omitempty"`       // how many events a request may have; 0: one, without a list around it
+	Domain        string      `protobuf:"bytes,10,opt,name=domain,proto3" json:"domain,omitempty"`
+	Slug          string      `protobuf:"bytes,11,opt,name=slug,proto3" json:"slug,omitempty"`
+	Tag           string      `protobuf:"bytes,12,opt,name=tag,proto3" json:"tag,omitempty"`
+	Parallel      bool        `protobuf:"varint,220,opt,name=parallel,proto3" json:"parallel,omitempty"`     // events of different links may be delivered at once; false: one after another
+	Batch         uint32      `protobuf:"varint,221,opt,name=batch,proto3" json:"batch,omitempty"`           // how many events a request may have; 0: one, without a list around it
+	Authorship    *Authorship `protobuf:"bytes,1101,opt,name=authorship,proto3" json:"authorship,omitempty"` // absent: updated_by is all that is known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10840,6 +10865,13 @@ func (x *Webhook) GetBatch() uint32 {
 		return x.Batch
 	}
 	return 0
+}
+
+func (x *Webhook) GetAuthorship() *Authorship {
+	if x != nil {
+		return x.Authorship
+	}
+	return nil
 }
 
 // Outbox is the state of a webhook's outbox.
@@ -11622,6 +11654,7 @@ type Outcome struct {
 	Leases         []*feedpb.Lease         `protobuf:"bytes,70,rep,name=leases,proto3" json:"leases,omitempty"`                                        // one for each claim
 	ClickPositions []*feedpb.ClickPosition `protobuf:"bytes,120,rep,name=click_positions,json=clickPositions,proto3" json:"click_positions,omitempty"` // of the spools of a refused AddClicks, in the same order
 	Known          uint32                  `protobuf:"varint,845,opt,name=known,proto3" json:"known,omitempty"`                                        // how many sales of AddSales had been reported before
+	Foreign        []uint32                `protobuf:"varint,1100,rep,packed,name=foreign,proto3" json:"foreign,omitempty"`                            // indexes of the sales of AddSales whose number an order of another space has
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -11759,6 +11792,13 @@ func (x *Outcome) GetKnown() uint32 {
 		return x.Known
 	}
 	return 0
+}
+
+func (x *Outcome) GetForeign() []uint32 {
+	if x != nil {
+		return x.Foreign
+	}
+	return nil
 }
 
 // Import is an import or bulk edit job.
@@ -14205,8 +14245,10 @@ type Token struct {
 	// Set for the session of a browser, which is stored, checked and replicated like any token. Nodes
 	// of versions without sessions preserve it.
 	Session       *Session `protobuf:"bytes,16,opt,name=session,proto3" json:"session,omitempty"`
-	User          string   `protobuf:"bytes,240,opt,name=user,proto3" json:"user,omitempty"`     // id of the user whose token it is; empty: a service's
-	Former        []string `protobuf:"bytes,690,rep,name=former,proto3" json:"former,omitempty"` // ids of the texts before the last rotations
+	User          string   `protobuf:"bytes,240,opt,name=user,proto3" json:"user,omitempty"`          // id of the user whose token it is; empty: a service's
+	Former        []string `protobuf:"bytes,690,rep,name=former,proto3" json:"former,omitempty"`      // ids of the texts before the last rotations
+	Space         string   `protobuf:"bytes,1100,opt,name=space,proto3" json:"space,omitempty"`       // that it is limited to; empty: none
+	Succeeds      []string `protobuf:"bytes,1101,rep,name=succeeds,proto3" json:"succeeds,omitempty"` // ids of the installation's admin tokens that it has replaced
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14335,6 +14377,20 @@ func (x *Token) GetUser() string {
 func (x *Token) GetFormer() []string {
 	if x != nil {
 		return x.Former
+	}
+	return nil
+}
+
+func (x *Token) GetSpace() string {
+	if x != nil {
+		return x.Space
+	}
+	return ""
+}
+
+func (x *Token) GetSucceeds() []string {
+	if x != nil {
+		return x.Succeeds
 	}
 	return nil
 }
@@ -15389,6 +15445,7 @@ type Invitation struct {
 	ExpiresAt        int64                  `protobuf:"varint,8,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	Address          string                 `protobuf:"bytes,286,opt,name=address,proto3" json:"address,omitempty"`                                            // that it was sent to; empty: none
 	AddressConfirmed bool                   `protobuf:"varint,701,opt,name=address_confirmed,json=addressConfirmed,proto3" json:"address_confirmed,omitempty"` // an owner of everything gave the address
+	Author           *Author                `protobuf:"bytes,1100,opt,name=author,proto3" json:"author,omitempty"`                                             // absent: created_by is all that is known
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -15491,6 +15548,13 @@ func (x *Invitation) GetAddressConfirmed() bool {
 		return x.AddressConfirmed
 	}
 	return false
+}
+
+func (x *Invitation) GetAuthor() *Author {
+	if x != nil {
+		return x.Author
+	}
+	return nil
 }
 
 // AuditRecord is one entry of the audit log: a command and its outcome.
@@ -16768,20 +16832,22 @@ type Campaign struct {
 	Title string                 `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"` // for display
 	// The links: those with the tag, with clicks of the utm_campaign, of the space, or these, as domain/slug;
 	// none: all. The domain limits them further.
-	Tag           string   `protobuf:"bytes,3,opt,name=tag,proto3" json:"tag,omitempty"`
-	UtmCampaign   string   `protobuf:"bytes,4,opt,name=utm_campaign,json=utmCampaign,proto3" json:"utm_campaign,omitempty"`
-	Space         string   `protobuf:"bytes,5,opt,name=space,proto3" json:"space,omitempty"`
-	Links         []string `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`
-	Domain        string   `protobuf:"bytes,7,opt,name=domain,proto3" json:"domain,omitempty"`
-	Start         string   `protobuf:"bytes,8,opt,name=start,proto3" json:"start,omitempty"`                            // first day, such as 2026-12-01; empty: that of created_at
-	End           string   `protobuf:"bytes,9,opt,name=end,proto3" json:"end,omitempty"`                                // last day; empty: no limit
-	Goal          string   `protobuf:"bytes,10,opt,name=goal,proto3" json:"goal,omitempty"`                             // what counts: clicks, orders or members; empty: there is no goal
-	Target        uint64   `protobuf:"varint,11,opt,name=target,proto3" json:"target,omitempty"`                        // how many of it
-	Compare       string   `protobuf:"bytes,12,opt,name=compare,proto3" json:"compare,omitempty"`                       // name of the campaign that it is compared with; empty: the days before
-	CreatedAt     int64    `protobuf:"varint,13,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
-	CreatedBy     string   `protobuf:"bytes,14,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
-	UpdatedAt     int64    `protobuf:"varint,15,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
-	UpdatedBy     string   `protobuf:"bytes,16,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	Tag           string      `protobuf:"bytes,3,opt,name=tag,proto3" json:"tag,omitempty"`
+	UtmCampaign   string      `protobuf:"bytes,4,opt,name=utm_campaign,json=utmCampaign,proto3" json:"utm_campaign,omitempty"`
+	Space         string      `protobuf:"bytes,5,opt,name=space,proto3" json:"space,omitempty"`
+	Links         []string    `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`
+	Domain        string      `protobuf:"bytes,7,opt,name=domain,proto3" json:"domain,omitempty"`
+	Start         string      `protobuf:"bytes,8,opt,name=start,proto3" json:"start,omitempty"`                            // first day, such as 2026-12-01; empty: that of created_at
+	End           string      `protobuf:"bytes,9,opt,name=end,proto3" json:"end,omitempty"`                                // last day; empty: no limit
+	Goal          string      `protobuf:"bytes,10,opt,name=goal,proto3" json:"goal,omitempty"`                             // what counts: clicks, orders or members; empty: there is no goal
+	Target        uint64      `protobuf:"varint,11,opt,name=target,proto3" json:"target,omitempty"`                        // how many of it
+	Compare       string      `protobuf:"bytes,12,opt,name=compare,proto3" json:"compare,omitempty"`                       // name of the campaign that it is compared with; empty: the days before
+	CreatedAt     int64       `protobuf:"varint,13,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
+	CreatedBy     string      `protobuf:"bytes,14,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	UpdatedAt     int64       `protobuf:"varint,15,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
+	UpdatedBy     string      `protobuf:"bytes,16,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	Reach         *Reach      `protobuf:"bytes,1100,opt,name=reach,proto3" json:"reach,omitempty"`           // the links that it can be about, fixed when it is made; absent: see Campaign.Reach in package state
+	Authorship    *Authorship `protobuf:"bytes,1101,opt,name=authorship,proto3" json:"authorship,omitempty"` // absent: created_by and updated_by are all that is known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16926,6 +16992,20 @@ func (x *Campaign) GetUpdatedBy() string {
 		return x.UpdatedBy
 	}
 	return ""
+}
+
+func (x *Campaign) GetReach() *Reach {
+	if x != nil {
+		return x.Reach
+	}
+	return nil
+}
+
+func (x *Campaign) GetAuthorship() *Authorship {
+	if x != nil {
+		return x.Authorship
+	}
+	return nil
 }
 
 // SaleSum is the sales on a day that came from a link by the same utm_campaign and route, in one currency.
@@ -17274,6 +17354,8 @@ type Partner struct {
 	CreatedAt     int64                  `protobuf:"varint,9,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
 	UpdatedAt     int64                  `protobuf:"varint,10,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
 	UpdatedBy     string                 `protobuf:"bytes,11,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	Space         string                 `protobuf:"bytes,1100,opt,name=space,proto3" json:"space,omitempty"`           // only links in it count; empty: all of the domain
+	Authorship    *Authorship            `protobuf:"bytes,1101,opt,name=authorship,proto3" json:"authorship,omitempty"` // absent: updated_by is all that is known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17383,6 +17465,20 @@ func (x *Partner) GetUpdatedBy() string {
 		return x.UpdatedBy
 	}
 	return ""
+}
+
+func (x *Partner) GetSpace() string {
+	if x != nil {
+		return x.Space
+	}
+	return ""
+}
+
+func (x *Partner) GetAuthorship() *Authorship {
+	if x != nil {
+		return x.Authorship
+	}
+	return nil
 }
 
 // PartnerTerms are in force for orders from a time on.
@@ -17684,15 +17780,17 @@ type SharedPage struct {
 	Until        int64                  `protobuf:"varint,6,opt,name=until,proto3" json:"until,omitempty"`                                  // Unix seconds; 0: it does not end
 	PasswordHash string                 `protobuf:"bytes,7,opt,name=password_hash,json=passwordHash,proto3" json:"password_hash,omitempty"` // Argon2id in the PHC string format; empty: none
 	// What who shared it could see then.
-	Domains       []string `protobuf:"bytes,8,rep,name=domains,proto3" json:"domains,omitempty"`  // none: all
-	Limited       bool     `protobuf:"varint,9,opt,name=limited,proto3" json:"limited,omitempty"` // to links that the next three name
-	SeeDomains    []string `protobuf:"bytes,10,rep,name=see_domains,json=seeDomains,proto3" json:"see_domains,omitempty"`
-	SeeSpaces     []string `protobuf:"bytes,11,rep,name=see_spaces,json=seeSpaces,proto3" json:"see_spaces,omitempty"`
-	SeePeople     []string `protobuf:"bytes,12,rep,name=see_people,json=seePeople,proto3" json:"see_people,omitempty"`
-	CreatedAt     int64    `protobuf:"varint,13,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
-	UpdatedAt     int64    `protobuf:"varint,14,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
-	UpdatedBy     string   `protobuf:"bytes,15,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
-	HideValues    bool     `protobuf:"varint,1010,opt,name=hide_values,json=hideValues,proto3" json:"hide_values,omitempty"` // visitors see how many orders there are, but not their value
+	Domains       []string    `protobuf:"bytes,8,rep,name=domains,proto3" json:"domains,omitempty"`  // none: all
+	Limited       bool        `protobuf:"varint,9,opt,name=limited,proto3" json:"limited,omitempty"` // to links that the next three name
+	SeeDomains    []string    `protobuf:"bytes,10,rep,name=see_domains,json=seeDomains,proto3" json:"see_domains,omitempty"`
+	SeeSpaces     []string    `protobuf:"bytes,11,rep,name=see_spaces,json=seeSpaces,proto3" json:"see_spaces,omitempty"`
+	SeePeople     []string    `protobuf:"bytes,12,rep,name=see_people,json=seePeople,proto3" json:"see_people,omitempty"`
+	CreatedAt     int64       `protobuf:"varint,13,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
+	UpdatedAt     int64       `protobuf:"varint,14,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
+	UpdatedBy     string      `protobuf:"bytes,15,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	HideValues    bool        `protobuf:"varint,1010,opt,name=hide_values,json=hideValues,proto3" json:"hide_values,omitempty"` // visitors see how many orders there are, but not their value
+	Reach         *Reach      `protobuf:"bytes,1100,opt,name=reach,proto3" json:"reach,omitempty"`                              // in place of limited and the three after it, if these cannot say it
+	Authorship    *Authorship `protobuf:"bytes,1101,opt,name=authorship,proto3" json:"authorship,omitempty"`                    // absent: updated_by is all that is known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17846,6 +17944,293 @@ func (x *SharedPage) GetHideValues() bool {
 	return false
 }
 
+func (x *SharedPage) GetReach() *Reach {
+	if x != nil {
+		return x.Reach
+	}
+	return nil
+}
+
+func (x *SharedPage) GetAuthorship() *Authorship {
+	if x != nil {
+		return x.Authorship
+	}
+	return nil
+}
+
+// ReachPlace is the links that match all of its fields that are not empty.
+type ReachPlace struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Space         string                 `protobuf:"bytes,2,opt,name=space,proto3" json:"space,omitempty"`
+	Maker         string                 `protobuf:"bytes,3,opt,name=maker,proto3" json:"maker,omitempty"` // id of the user or token that made them
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReachPlace) Reset() {
+	*x = ReachPlace{}
+	mi := &file_state_statepb_state_proto_msgTypes[211]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReachPlace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReachPlace) ProtoMessage() {}
+
+func (x *ReachPlace) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[211]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReachPlace.ProtoReflect.Descriptor instead.
+func (*ReachPlace) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
+}
+
+func (x *ReachPlace) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *ReachPlace) GetSpace() string {
+	if x != nil {
+		return x.Space
+	}
+	return ""
+}
+
+func (x *ReachPlace) GetMaker() string {
+	if x != nil {
+		return x.Maker
+	}
+	return ""
+}
+
+// Reach is the links in any of its places.
+type Reach struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Places        []*ReachPlace          `protobuf:"bytes,1,rep,name=places,proto3" json:"places,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reach) Reset() {
+	*x = Reach{}
+	mi := &file_state_statepb_state_proto_msgTypes[212]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reach) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reach) ProtoMessage() {}
+
+func (x *Reach) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[212]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reach.ProtoReflect.Descriptor instead.
+func (*Reach) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
+}
+
+func (x *Reach) GetPlaces() []*ReachPlace {
+	if x != nil {
+		return x.Places
+	}
+	return nil
+}
+
+// Author is who made or changed something that acts later.
+type Author struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`       // of the user, or of the service's token
+	Token         string                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"` // id of the API token that they used; empty: they had signed in
+	Text          string                 `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`   // id of that token's text, if replacing the text ends what they made
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Author) Reset() {
+	*x = Author{}
+	mi := &file_state_statepb_state_proto_msgTypes[213]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Author) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Author) ProtoMessage() {}
+
+func (x *Author) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[213]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Author.ProtoReflect.Descriptor instead.
+func (*Author) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
+}
+
+func (x *Author) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Author) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *Author) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+// Authorship says whose rights something acts with.
+type Authorship struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Maker         *Author                `protobuf:"bytes,1,opt,name=maker,proto3" json:"maker,omitempty"`   // or whoever adopted it last
+	Editor        *Author                `protobuf:"bytes,2,opt,name=editor,proto3" json:"editor,omitempty"` // who last changed it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Authorship) Reset() {
+	*x = Authorship{}
+	mi := &file_state_statepb_state_proto_msgTypes[214]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Authorship) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Authorship) ProtoMessage() {}
+
+func (x *Authorship) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[214]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Authorship.ProtoReflect.Descriptor instead.
+func (*Authorship) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
+}
+
+func (x *Authorship) GetMaker() *Author {
+	if x != nil {
+		return x.Maker
+	}
+	return nil
+}
+
+func (x *Authorship) GetEditor() *Author {
+	if x != nil {
+		return x.Editor
+	}
+	return nil
+}
+
+// Adopt makes the command's actor the only author of an object.
+type Adopt struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"` // campaign, share, partner or webhook
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Adopt) Reset() {
+	*x = Adopt{}
+	mi := &file_state_statepb_state_proto_msgTypes[215]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Adopt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Adopt) ProtoMessage() {}
+
+func (x *Adopt) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[215]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
+func (*Adopt) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
+}
+
+func (x *Adopt) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Adopt) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
 var File_state_statepb_state_proto protoreflect.FileDescriptor
 
 const file_state_statepb_state_proto_rawDesc = "" +
@@ -17870,7 +18255,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\toperation\x18\x04 \x01(\tR\toperation\"9\n" +
 	"\vIdempotency\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
-	"\arequest\x18\x02 \x01(\fR\arequest\"\xe27\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\"\x928\n" +
 	"\tOperation\x12=\n" +
 	"\vcreate_link\x18\x01 \x01(\v2\x1a.suodi.state.v1.CreateLinkH\x00R\n" +
 	"createLink\x12=\n" +
@@ -18001,7 +18386,8 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"putPartner\x12G\n" +
 	"\x0edelete_partner\x18\x95\x04 \x01(\v2\x1d.suodi.state.v1.DeletePartnerH\x00R\rdeletePartner\x12S\n" +
 	"\x12settle_commissions\x18\x96\x04 \x01(\v2!.suodi.state.v1.SettleCommissionsH\x00R\x11settleCommissions\x12B\n" +
-	"\rpost_to_group\x18\xac\a \x01(\v2\x1b.suodi.state.v1.PostToGroupH\x00R\vpostToGroupB\v\n" +
+	"\rpost_to_group\x18\xac\a \x01(\v2\x1b.suodi.state.v1.PostToGroupH\x00R\vpostToGroup\x12.\n" +
+	"\x05adopt\x18\xcc\b \x01(\v2\x15.suodi.state.v1.AdoptH\x00R\x05adoptB\v\n" +
 	"\toperationJ\x04\b0\x101\"T\n" +
 	"\tKnownEdge\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
@@ -18277,9 +18663,10 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x03day\x18\x02 \x01(\x03R\x03day\x12\x12\n" +
 	"\x04type\x18\x03 \x01(\tR\x04type\x12-\n" +
 	"\x04link\x18\x04 \x01(\v2\x19.suodi.state.v1.EventLinkR\x04link\x12\x12\n" +
-	"\x04tags\x18\x05 \x03(\tR\x04tags\"5\n" +
+	"\x04tags\x18\x05 \x03(\tR\x04tags\"L\n" +
 	"\bAddSales\x12)\n" +
-	"\x05sales\x18\x01 \x03(\v2\x13.suodi.feed.v1.SaleR\x05sales\"\xc2\x01\n" +
+	"\x05sales\x18\x01 \x03(\v2\x13.suodi.feed.v1.SaleR\x05sales\x12\x15\n" +
+	"\x05space\x18\xcc\b \x01(\tR\x05space\"\xc2\x01\n" +
 	"\x0fChangeCustomers\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x10\n" +
 	"\x03ids\x18\x02 \x03(\tR\x03ids\x12>\n" +
@@ -18628,7 +19015,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x0fRenewLiveSecret\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\fR\x06secret\x12\x1a\n" +
 	"\breplaced\x18\x02 \x01(\fR\breplaced\"\r\n" +
-	"\vExpireLinks\"\xde\x02\n" +
+	"\vExpireLinks\"\x9b\x03\n" +
 	"\aWebhook\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03url\x18\x02 \x01(\tR\x03url\x12\x16\n" +
@@ -18647,7 +19034,10 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04slug\x18\v \x01(\tR\x04slug\x12\x10\n" +
 	"\x03tag\x18\f \x01(\tR\x03tag\x12\x1b\n" +
 	"\bparallel\x18\xdc\x01 \x01(\bR\bparallel\x12\x15\n" +
-	"\x05batch\x18\xdd\x01 \x01(\rR\x05batch\"\xee\x01\n" +
+	"\x05batch\x18\xdd\x01 \x01(\rR\x05batch\x12;\n" +
+	"\n" +
+	"authorship\x18\xcd\b \x01(\v2\x1a.suodi.state.v1.AuthorshipR\n" +
+	"authorship\"\xee\x01\n" +
 	"\x06Outbox\x12\x15\n" +
 	"\x05bytes\x18\xdc\x01 \x01(\x04R\x05bytes\x12\x15\n" +
 	"\x05ahead\x18\xdd\x01 \x01(\x04R\x05ahead\x12\x12\n" +
@@ -18715,7 +19105,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bgiven_up\x18\a \x01(\bR\agivenUp\"Y\n" +
 	"\x06Result\x123\n" +
 	"\boutcomes\x18\x01 \x03(\v2\x17.suodi.state.v1.OutcomeR\boutcomes\x12\x1a\n" +
-	"\breplayed\x18\x02 \x01(\bR\breplayed\"\xe2\x04\n" +
+	"\breplayed\x18\x02 \x01(\bR\breplayed\"\xfd\x04\n" +
 	"\aOutcome\x121\n" +
 	"\arefusal\x18\x01 \x01(\x0e2\x17.suodi.state.v1.RefusalR\arefusal\x123\n" +
 	"\brevision\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\x12(\n" +
@@ -18731,7 +19121,8 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x06import\x18- \x01(\v2\x16.suodi.state.v1.ImportR\x06import\x12,\n" +
 	"\x06leases\x18F \x03(\v2\x14.suodi.feed.v1.LeaseR\x06leases\x12E\n" +
 	"\x0fclick_positions\x18x \x03(\v2\x1c.suodi.feed.v1.ClickPositionR\x0eclickPositions\x12\x15\n" +
-	"\x05known\x18\xcd\x06 \x01(\rR\x05known\"\xa2\x04\n" +
+	"\x05known\x18\xcd\x06 \x01(\rR\x05known\x12\x19\n" +
+	"\aforeign\x18\xcc\b \x03(\rR\aforeign\"\xa2\x04\n" +
 	"\x06Import\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\arequest\x18\x02 \x01(\fR\arequest\x12\x12\n" +
@@ -18979,7 +19370,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x06places\x18\x01 \x03(\v2\x15.suodi.state.v1.PlaceR\x06places\"7\n" +
 	"\x05Place\x12\x16\n" +
 	"\x06filter\x18\x01 \x01(\tR\x06filter\x12\x16\n" +
-	"\x06params\x18\x02 \x01(\fR\x06params\"\xfb\x02\n" +
+	"\x06params\x18\x02 \x01(\fR\x06params\"\xaf\x03\n" +
 	"\x05Token\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -18999,7 +19390,9 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05burst\x18\x0f \x01(\rR\x05burst\x121\n" +
 	"\asession\x18\x10 \x01(\v2\x17.suodi.state.v1.SessionR\asession\x12\x13\n" +
 	"\x04user\x18\xf0\x01 \x01(\tR\x04user\x12\x17\n" +
-	"\x06former\x18\xb2\x05 \x03(\tR\x06former\"\xb1\x01\n" +
+	"\x06former\x18\xb2\x05 \x03(\tR\x06former\x12\x15\n" +
+	"\x05space\x18\xcc\b \x01(\tR\x05space\x12\x1b\n" +
+	"\bsucceeds\x18\xcd\b \x03(\tR\bsucceeds\"\xb1\x01\n" +
 	"\aSession\x12\x16\n" +
 	"\x05token\x18\x01 \x01(\fH\x00R\x05token\x12\x15\n" +
 	"\x04user\x18\xf0\x01 \x01(\tH\x00R\x04user\x12\x12\n" +
@@ -19114,7 +19507,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\n" +
 	"updated_at\x18\b \x01(\x03R\tupdatedAt\x12\x1d\n" +
 	"\n" +
-	"updated_by\x18\t \x01(\tR\tupdatedBy\"\xa8\x02\n" +
+	"updated_by\x18\t \x01(\tR\tupdatedBy\"\xd9\x02\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04hash\x18\x01 \x01(\fR\x04hash\x12\x0e\n" +
@@ -19129,7 +19522,8 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\n" +
 	"expires_at\x18\b \x01(\x03R\texpiresAt\x12\x19\n" +
 	"\aaddress\x18\x9e\x02 \x01(\tR\aaddress\x12,\n" +
-	"\x11address_confirmed\x18\xbd\x05 \x01(\bR\x10addressConfirmed\"\xdf\x02\n" +
+	"\x11address_confirmed\x18\xbd\x05 \x01(\bR\x10addressConfirmed\x12/\n" +
+	"\x06author\x18\xcc\b \x01(\v2\x16.suodi.state.v1.AuthorR\x06author\"\xdf\x02\n" +
 	"\vAuditRecord\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x1a\n" +
 	"\bprevious\x18\x02 \x01(\fR\bprevious\x12\x12\n" +
@@ -19245,7 +19639,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x03url\x18\x02 \x01(\tR\x03url\x12\x18\n" +
 	"\apicture\x18\x03 \x01(\tR\apicture\x12\x12\n" +
 	"\x04from\x18\x04 \x01(\x03R\x04from\x12\x14\n" +
-	"\x05until\x18\x05 \x01(\x03R\x05until\"\x97\x03\n" +
+	"\x05until\x18\x05 \x01(\x03R\x05until\"\x82\x04\n" +
 	"\bCampaign\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x10\n" +
@@ -19267,7 +19661,11 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\n" +
 	"updated_at\x18\x0f \x01(\x03R\tupdatedAt\x12\x1d\n" +
 	"\n" +
-	"updated_by\x18\x10 \x01(\tR\tupdatedBy\"\xd9\x01\n" +
+	"updated_by\x18\x10 \x01(\tR\tupdatedBy\x12,\n" +
+	"\x05reach\x18\xcc\b \x01(\v2\x15.suodi.state.v1.ReachR\x05reach\x12;\n" +
+	"\n" +
+	"authorship\x18\xcd\b \x01(\v2\x1a.suodi.state.v1.AuthorshipR\n" +
+	"authorship\"\xd9\x01\n" +
 	"\aSaleSum\x12\x1a\n" +
 	"\bcampaign\x18\x01 \x01(\tR\bcampaign\x12\x14\n" +
 	"\x05route\x18\x02 \x01(\tR\x05route\x12\x1a\n" +
@@ -19295,7 +19693,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x12\n" +
 	"\x04high\x18\x02 \x01(\rR\x04high\x12\x1d\n" +
 	"\n" +
-	"lost_after\x18\x03 \x01(\rR\tlostAfter\"\xc0\x02\n" +
+	"lost_after\x18\x03 \x01(\rR\tlostAfter\"\x94\x03\n" +
 	"\aPartner\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x16\n" +
@@ -19311,7 +19709,11 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"updated_at\x18\n" +
 	" \x01(\x03R\tupdatedAt\x12\x1d\n" +
 	"\n" +
-	"updated_by\x18\v \x01(\tR\tupdatedBy\"f\n" +
+	"updated_by\x18\v \x01(\tR\tupdatedBy\x12\x15\n" +
+	"\x05space\x18\xcc\b \x01(\tR\x05space\x12;\n" +
+	"\n" +
+	"authorship\x18\xcd\b \x01(\v2\x1a.suodi.state.v1.AuthorshipR\n" +
+	"authorship\"f\n" +
 	"\fPartnerTerms\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12\x14\n" +
 	"\x05share\x18\x02 \x01(\rR\x05share\x12\x16\n" +
@@ -19338,7 +19740,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value\x12\x17\n" +
 	"\apaid_at\x18\x03 \x01(\x03R\x06paidAt\x12\x12\n" +
-	"\x04paid\x18\x04 \x01(\x03R\x04paid\"\xde\x03\n" +
+	"\x04paid\x18\x04 \x01(\x03R\x04paid\"\xc9\x04\n" +
 	"\n" +
 	"SharedPage\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
@@ -19365,7 +19767,29 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\n" +
 	"updated_by\x18\x0f \x01(\tR\tupdatedBy\x12 \n" +
 	"\vhide_values\x18\xf2\a \x01(\bR\n" +
-	"hideValues*L\n" +
+	"hideValues\x12,\n" +
+	"\x05reach\x18\xcc\b \x01(\v2\x15.suodi.state.v1.ReachR\x05reach\x12;\n" +
+	"\n" +
+	"authorship\x18\xcd\b \x01(\v2\x1a.suodi.state.v1.AuthorshipR\n" +
+	"authorship\"P\n" +
+	"\n" +
+	"ReachPlace\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x14\n" +
+	"\x05space\x18\x02 \x01(\tR\x05space\x12\x14\n" +
+	"\x05maker\x18\x03 \x01(\tR\x05maker\";\n" +
+	"\x05Reach\x122\n" +
+	"\x06places\x18\x01 \x03(\v2\x1a.suodi.state.v1.ReachPlaceR\x06places\"B\n" +
+	"\x06Author\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
+	"\x05token\x18\x02 \x01(\tR\x05token\x12\x12\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\"j\n" +
+	"\n" +
+	"Authorship\x12,\n" +
+	"\x05maker\x18\x01 \x01(\v2\x16.suodi.state.v1.AuthorR\x05maker\x12.\n" +
+	"\x06editor\x18\x02 \x01(\v2\x16.suodi.state.v1.AuthorR\x06editor\"/\n" +
+	"\x05Adopt\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name*L\n" +
 	"\bConflict\x12\x18\n" +
 	"\x14CONFLICT_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rCONFLICT_SKIP\x10\x01\x12\x13\n" +
@@ -19443,7 +19867,7 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 }
 
 var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 211)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 216)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
@@ -19661,16 +20085,21 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*Commission)(nil),           // 213: suodi.state.v1.Commission
 	(*CommissionRefund)(nil),     // 214: suodi.state.v1.CommissionRefund
 	(*SharedPage)(nil),           // 215: suodi.state.v1.SharedPage
-	(*feedpb.Revision)(nil),      // 216: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 217: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 218: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 219: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 220: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 221: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 222: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 223: suodi.feed.v1.LeaseRest
-	(*feedpb.Lease)(nil),         // 224: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 225: suodi.feed.v1.FilterBinding
+	(*ReachPlace)(nil),           // 216: suodi.state.v1.ReachPlace
+	(*Reach)(nil),                // 217: suodi.state.v1.Reach
+	(*Author)(nil),               // 218: suodi.state.v1.Author
+	(*Authorship)(nil),           // 219: suodi.state.v1.Authorship
+	(*Adopt)(nil),                // 220: suodi.state.v1.Adopt
+	(*feedpb.Revision)(nil),      // 221: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 222: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 223: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 224: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 225: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 226: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 227: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 228: suodi.feed.v1.LeaseRest
+	(*feedpb.Lease)(nil),         // 229: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 230: suodi.feed.v1.FilterBinding
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	7,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -19781,186 +20210,197 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	72,  // 105: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
 	73,  // 106: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
 	140, // 107: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
-	9,   // 108: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
-	12,  // 109: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	216, // 110: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
-	14,  // 111: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
-	17,  // 112: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	216, // 113: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	216, // 114: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
-	17,  // 115: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	217, // 116: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
-	26,  // 117: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
-	25,  // 118: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	218, // 119: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	218, // 120: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
-	28,  // 121: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	218, // 122: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
-	156, // 123: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
-	156, // 124: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	216, // 125: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	216, // 126: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	216, // 127: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
-	156, // 128: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	216, // 129: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	170, // 130: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	216, // 131: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	219, // 132: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	216, // 133: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	216, // 134: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	216, // 135: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
-	45,  // 136: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
-	46,  // 137: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	216, // 138: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
-	45,  // 139: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
-	46,  // 140: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	216, // 141: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	216, // 142: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	193, // 143: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	195, // 144: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	197, // 145: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	197, // 146: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	194, // 147: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	216, // 148: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	216, // 149: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	177, // 150: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	216, // 151: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	178, // 152: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	200, // 153: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	216, // 154: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	216, // 155: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	206, // 156: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	216, // 157: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	216, // 158: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	215, // 159: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	216, // 160: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	216, // 161: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
-	148, // 162: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	220, // 163: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
-	4,   // 164: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	210, // 165: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	211, // 166: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	216, // 167: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	216, // 168: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	216, // 169: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	213, // 170: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	180, // 171: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	216, // 172: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	216, // 173: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	188, // 174: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	216, // 175: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	216, // 176: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	187, // 177: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	216, // 178: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	216, // 179: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	189, // 180: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	178, // 181: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	184, // 182: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	216, // 183: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	216, // 184: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
-	88,  // 185: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
-	216, // 186: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
-	183, // 187: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
-	186, // 188: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	216, // 189: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	221, // 190: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
-	94,  // 191: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	191, // 192: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
-	0,   // 193: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
-	99,  // 194: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
-	100, // 195: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
-	156, // 196: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	216, // 197: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
-	2,   // 198: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
-	104, // 199: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	216, // 200: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	222, // 201: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	223, // 202: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
-	110, // 203: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
-	111, // 204: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
-	156, // 205: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
-	121, // 206: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
-	122, // 207: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
-	120, // 208: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
-	129, // 209: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	216, // 210: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	216, // 211: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
-	129, // 212: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	216, // 213: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	127, // 214: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
-	126, // 215: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	216, // 216: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	129, // 217: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
-	143, // 218: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	216, // 219: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	216, // 220: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
-	151, // 221: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
-	151, // 222: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
-	148, // 223: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	216, // 224: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	148, // 225: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
-	146, // 226: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
-	150, // 227: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
-	149, // 228: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
-	145, // 229: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
-	153, // 230: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
-	1,   // 231: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	216, // 232: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
-	156, // 233: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	219, // 234: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	171, // 235: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	196, // 236: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
-	154, // 237: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	224, // 238: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	218, // 239: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
-	2,   // 240: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
-	155, // 241: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	225, // 242: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	163, // 243: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	164, // 244: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	165, // 245: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	167, // 246: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	168, // 247: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	169, // 248: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
-	161, // 249: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
-	159, // 250: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	204, // 251: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
-	160, // 252: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	162, // 253: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	166, // 254: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	225, // 255: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	172, // 256: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	46,  // 257: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	216, // 258: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 259: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	46,  // 260: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	177, // 261: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	179, // 262: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	181, // 263: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	182, // 264: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	183, // 265: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	181, // 266: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	185, // 267: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	181, // 268: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	181, // 269: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	6,   // 270: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	216, // 271: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	191, // 272: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	216, // 273: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	216, // 274: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	197, // 275: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	152, // 276: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	201, // 277: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	216, // 278: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	216, // 279: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	205, // 280: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	212, // 281: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	214, // 282: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	283, // [283:283] is the sub-list for method output_type
-	283, // [283:283] is the sub-list for method input_type
-	283, // [283:283] is the sub-list for extension type_name
-	283, // [283:283] is the sub-list for extension extendee
-	0,   // [0:283] is the sub-list for field type_name
+	220, // 108: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
+	9,   // 109: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
+	12,  // 110: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
+	221, // 111: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	14,  // 112: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
+	17,  // 113: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
+	221, // 114: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	221, // 115: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	17,  // 116: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
+	222, // 117: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	26,  // 118: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
+	25,  // 119: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
+	223, // 120: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	223, // 121: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	28,  // 122: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
+	223, // 123: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	156, // 124: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
+	156, // 125: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
+	221, // 126: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	221, // 127: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	221, // 128: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	156, // 129: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
+	221, // 130: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	170, // 131: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	221, // 132: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	224, // 133: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	221, // 134: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	221, // 135: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	221, // 136: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	45,  // 137: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
+	46,  // 138: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
+	221, // 139: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	45,  // 140: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
+	46,  // 141: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
+	221, // 142: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	221, // 143: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	193, // 144: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	195, // 145: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	197, // 146: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	197, // 147: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	194, // 148: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	221, // 149: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	221, // 150: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	177, // 151: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	221, // 152: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	178, // 153: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	200, // 154: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	221, // 155: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	221, // 156: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	206, // 157: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	221, // 158: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	221, // 159: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	215, // 160: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	221, // 161: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	221, // 162: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	148, // 163: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
+	225, // 164: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	4,   // 165: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
+	210, // 166: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	211, // 167: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	221, // 168: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	221, // 169: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	221, // 170: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	213, // 171: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	180, // 172: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	221, // 173: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	221, // 174: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	188, // 175: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	221, // 176: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	221, // 177: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	187, // 178: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	221, // 179: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	221, // 180: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	189, // 181: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	178, // 182: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	184, // 183: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	221, // 184: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	221, // 185: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	88,  // 186: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
+	221, // 187: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	183, // 188: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	186, // 189: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	221, // 190: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	226, // 191: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	94,  // 192: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
+	191, // 193: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	0,   // 194: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
+	99,  // 195: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
+	100, // 196: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
+	156, // 197: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
+	221, // 198: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	2,   // 199: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
+	104, // 200: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
+	221, // 201: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	227, // 202: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	228, // 203: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	110, // 204: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
+	111, // 205: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
+	156, // 206: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
+	121, // 207: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
+	122, // 208: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
+	120, // 209: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
+	129, // 210: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	221, // 211: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	221, // 212: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	129, // 213: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	221, // 214: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	127, // 215: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
+	126, // 216: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
+	221, // 217: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	129, // 218: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
+	143, // 219: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
+	221, // 220: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	221, // 221: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	151, // 222: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
+	151, // 223: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
+	148, // 224: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
+	221, // 225: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	219, // 226: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
+	148, // 227: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
+	146, // 228: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
+	150, // 229: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
+	149, // 230: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
+	145, // 231: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
+	153, // 232: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
+	1,   // 233: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
+	221, // 234: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	156, // 235: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
+	224, // 236: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	171, // 237: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	196, // 238: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	154, // 239: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
+	229, // 240: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	223, // 241: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	2,   // 242: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
+	155, // 243: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
+	230, // 244: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	163, // 245: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	164, // 246: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	165, // 247: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	167, // 248: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	168, // 249: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	169, // 250: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	161, // 251: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
+	159, // 252: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
+	204, // 253: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	160, // 254: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
+	162, // 255: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	166, // 256: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	230, // 257: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	172, // 258: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	46,  // 259: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	221, // 260: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 261: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	46,  // 262: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	177, // 263: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	179, // 264: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	181, // 265: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	182, // 266: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	183, // 267: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	181, // 268: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	185, // 269: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	181, // 270: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	181, // 271: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	218, // 272: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	6,   // 273: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	221, // 274: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	191, // 275: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	221, // 276: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	221, // 277: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	197, // 278: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	152, // 279: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	201, // 280: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	221, // 281: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	221, // 282: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	205, // 283: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	217, // 284: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	219, // 285: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	212, // 286: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	219, // 287: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	214, // 288: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	217, // 289: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	219, // 290: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	216, // 291: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	218, // 292: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	218, // 293: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	294, // [294:294] is the sub-list for method output_type
+	294, // [294:294] is the sub-list for method input_type
+	294, // [294:294] is the sub-list for extension type_name
+	294, // [294:294] is the sub-list for extension extendee
+	0,   // [0:294] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -20073,6 +20513,7 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_DeletePartner)(nil),
 		(*Operation_SettleCommissions)(nil),
 		(*Operation_PostToGroup)(nil),
+		(*Operation_Adopt)(nil),
 	}
 	file_state_statepb_state_proto_msgTypes[174].OneofWrappers = []any{
 		(*Session_Token)(nil),
@@ -20084,7 +20525,7 @@ func file_state_statepb_state_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   211,
+			NumMessages:   216,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
