@@ -21,12 +21,14 @@ func Command(c *command.Line) *cobra.Command {
 	campaigns := command.Objects[client.Campaign]{One: "campaign", Many: "campaigns"}
 	cmd.AddCommand(
 		campaigns.List(c, "List the campaigns", func(a *client.Campaign) []string {
-			return []string{a.Name, a.Title, links(a), days(a), goal(a)}
-		}, "NAME", "TITLE", "LINKS", "DAYS", "GOAL"),
+			return []string{a.Name, a.Title, links(a), days(a), goal(a), command.OrphanState(a.Orphaned)}
+		}, "NAME", "TITLE", "LINKS", "DAYS", "GOAL", "STATE"),
 		campaigns.Show(c, "Show a campaign", func(a *client.Campaign) [][2]string {
 			return [][2]string{
 				{"name", a.Name},
 				{"title", a.Title},
+				campaigns.OrphanPair(a.Name, a.Orphaned, "its reports, alarms and shared pages are paused"),
+				{"place", place(a)},
 				{"links", links(a)},
 				{"days", days(a)},
 				{"goal", goal(a)},
@@ -35,6 +37,7 @@ func Command(c *command.Line) *cobra.Command {
 			}
 		}),
 		setCommand(c, campaigns), reportCommand(c),
+		campaigns.Adopt(c, "Adopt a campaign, so that its reports, alarms and shared pages go on"),
 		campaigns.Delete(c, "Delete a campaign, but keep its links and their statistics"),
 	)
 	return cmd
@@ -56,6 +59,25 @@ func links(a *client.Campaign) string {
 		chosen += " on " + a.Domain
 	}
 	return output.Shorten(chosen, output.URLWidth)
+}
+
+// place says where a campaign belongs, which limits its figures.
+func place(a *client.Campaign) string {
+	var where string
+	switch {
+	case a.Place.Space != "" && a.Place.Domain != "":
+		where = "space " + a.Place.Space + " on " + a.Place.Domain
+	case a.Place.Space != "":
+		where = "space " + a.Place.Space
+	case a.Place.Domain != "":
+		where = "domain " + a.Place.Domain
+	default:
+		where = "the whole installation"
+	}
+	if a.Place.Partial {
+		where += ", but only the links that its creator could change"
+	}
+	return where
 }
 
 func days(a *client.Campaign) string {

@@ -22,12 +22,15 @@ need --click-parameter, so that the shop can report orders. Only confirmed order
 	partners := command.Objects[client.Partner]{One: "partner", Many: "partners"}
 	cmd.AddCommand(
 		partners.List(c, "List the partners", func(p *client.Partner) []string {
-			return []string{p.Name, p.Title, fmt.Sprintf("%g%%", p.Share), p.Domain, p.URL}
-		}, "NAME", "TITLE", "SHARE", "DOMAIN", "PAGE"),
+			return []string{p.Name, p.Title, fmt.Sprintf("%g%%", p.Share), p.Domain, p.URL, command.OrphanState(p.Orphaned)}
+		}, "NAME", "TITLE", "SHARE", "DOMAIN", "PAGE", "STATE"),
 		partners.Show(c, "Show a partner", func(p *client.Partner) [][2]string {
 			return [][2]string{
 				{"name", p.Name},
 				{"title", p.Title},
+				partners.OrphanPair(p.Name, p.Orphaned, "orders still count, but the page is paused"),
+				{"domain", p.Domain},
+				{"space", p.Space},
 				{"share", fmt.Sprintf("%g%%", p.Share)},
 				{"window", output.Count(p.Window, "day")},
 				{"hold", output.Count(p.Hold, "day")},
@@ -38,6 +41,7 @@ need --click-parameter, so that the shop can report orders. Only confirmed order
 			}
 		}),
 		setCommand(c, partners), owedCommand(c), payCommand(c),
+		partners.Adopt(c, "Adopt a partner, so that their page opens again"),
 		partners.Delete(c, "Delete a partner who is owed nothing"),
 	)
 	return cmd
@@ -45,16 +49,22 @@ need --click-parameter, so that the shop can report orders. Only confirmed order
 
 func setCommand(c *command.Line, partners command.Objects[client.Partner]) *cobra.Command {
 	body := client.PartnerFields{Title: new(""), Domain: new(""), Customer: new(""), Payout: new(""), Share: new(10.0), Window: new(30), Hold: new(14), Paused: new(false), NewPage: new(false)}
+	space := ""
 	cmd := partners.Set(c, &cobra.Command{
 		Use: "set NAME", Short: "Save a partner", Args: usage.Args("the partner's name"),
 		Long: "Save a partner. An existing partner with that name is replaced; changed terms only apply to later orders.",
 		Example: `  suodi partner set li --title "Li's Pottery" --share 10
   suodi link create https://shop.example/ --slug li --tag partner:li --click-parameter sclid`,
-	}, func(*cobra.Command, []string) (any, client.Change, error) { return body, client.Change{}, nil },
-		func(p *client.Partner) string { return "saved partner " + p.Name + "; their page is " + p.URL })
+	}, func(*cobra.Command, []string) (any, client.Change, error) {
+		if space != "" {
+			body.Space = &space
+		}
+		return body, client.Change{}, nil
+	}, func(p *client.Partner) string { return "saved partner " + p.Name + "; their page is " + p.URL })
 	flags := cmd.Flags()
 	flags.StringVar(body.Title, "title", "", "`text` to display")
 	flags.StringVar(body.Domain, "domain", "", "`host` of the partner's links (default: the default domain)")
+	flags.StringVar(&space, "space", "", "count only links in this `space`, which is fixed when the partner is created (default: all links of the domain)")
 	flags.StringVar(body.Customer, "customer", "", "the partner's customer `id` in your shop, so that commissions on their own orders are held")
 	flags.StringVar(body.Payout, "payout", "", "payment `details`, shown in your monthly table")
 	flags.Float64Var(body.Share, "share", 10, "`percentage` of each order's value that the partner earns")
@@ -62,7 +72,7 @@ func setCommand(c *command.Line, partners command.Objects[client.Partner]) *cobr
 	flags.IntVar(body.Hold, "hold", 14, "wait this many `days` after an order before its commission can be paid")
 	flags.BoolVar(body.Paused, "paused", false, "pause the partner: new orders earn no commission")
 	flags.BoolVar(body.NewPage, "new-page", false, "give the partner's page a new address; the old one stops working")
-	for _, name := range []string{"title", "domain", "customer", "payout", "share", "window", "hold"} {
+	for _, name := range []string{"title", "domain", "space", "customer", "payout", "share", "window", "hold"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
 	return cmd

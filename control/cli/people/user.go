@@ -27,7 +27,7 @@ func (r *role) flags(cmd *cobra.Command, c *command.Line) {
 	flags := cmd.Flags()
 	flags.StringVar(&r.Role, "role", "", "`role`: owner (can do everything), editor (can change all links), member (can change their own links and those in their spaces), viewer (can only look), creator (can only create links)")
 	flags.StringVar(&r.Domain, "domain", "", "limit the role to links on this `domain`")
-	flags.StringVar(&r.Space, "space", "", "limit the role to links in this `space`")
+	flags.StringVar(&r.Space, "space", "", "limit the role to links in this `space`; with --domain, to those of the space on that domain")
 	flags.StringSliceVar(&r.Tags, "tag", nil, "for a creator: `tags` added to all their links")
 	flags.StringVar(&r.Template, "template", "", "for a creator: `template` that all their links are created from")
 	usage.Complete(cmd, "role", cobra.FixedCompletions(roles, cobra.ShellCompDirectiveNoFileComp))
@@ -143,9 +143,10 @@ func setCommand(c *command.Line) *cobra.Command {
 	r, name, address := &role{}, "", ""
 	cmd := &cobra.Command{
 		Use: "set NAME", Short: "Change what a user can do, or their name or address", Args: usage.Args(naming),
-		Long: "Change what a user can do, or their name or address. --role replaces their role everywhere or, with --domain or --space, only there; --role none removes it.",
+		Long: "Change what a user can do, or their name or address. --role replaces their role everywhere or, with --domain, --space or both, only the role for exactly that place; --role none removes it. For a space on several domains, set a role for each.",
 		Example: `  suodi user set anna --role viewer
   suodi user set anna --role member --space brand
+  suodi user set anna --role editor --space brand --domain go.example.com
   suodi user set anna --role none --space brand`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {

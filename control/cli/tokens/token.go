@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,14 +39,15 @@ func createCommand(c *command.Line) *cobra.Command {
 	var body client.TokenFields
 	var rate float64
 	var burst int
-	expires := ""
+	expires, space := "", ""
 	cmd := &cobra.Command{
 		Use: "create NAME", Short: "Create a token, and print it once", Args: usage.Args("the token's name"),
 		Long: `Create a token and print it. NAME describes its purpose. The token is shown only
 once, as only its hash is stored. Without --scope, it can read and write links.
 
 Scopes: ` + scopeNames() + `. admin allows everything. A token with --domain can only read and change links on
-those domains.`,
+those domains; one with --space, only links in that space. The numbers of the orders that a token with --space reports
+count separately from those of other spaces.`,
 		Example:           "  suodi token create shop --scope links:write --domain go.example.com --expires +90d --rate 20",
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,6 +58,9 @@ those domains.`,
 					return usage.Wrong(cmd, "--expires: %s", err)
 				}
 				body.ExpiresAt = &at
+			}
+			if space != "" {
+				body.Space = &space
 			}
 			if rate != 0 {
 				body.Rate = &rate
@@ -73,10 +78,12 @@ those domains.`,
 	flags := cmd.Flags()
 	flags.StringSliceVar(&body.Scopes, "scope", nil, "`scopes` of the token, separated by commas (default links:read,links:write)")
 	flags.StringSliceVar(&body.Domains, "domain", nil, "`domains` that the token is limited to, separated by commas (default all)")
+	flags.StringVar(&space, "space", "", "`space` that the token is limited to; only with the scopes links:read, links:write, clicks:read and sales:write")
 	flags.StringVar(&expires, "expires", "", "`time` when the token expires, such as +90d or 2027-01-01 (default never)")
 	flags.Float64Var(&rate, "rate", 0, "`requests` per second that each node accepts (default: no limit)")
 	flags.IntVar(&burst, "burst", 0, "`requests` allowed at once before the rate applies (default: twice the rate)")
 	usage.Complete(cmd, "domain", c.CompleteDomains)
+	usage.Complete(cmd, "space", cobra.NoFileCompletions)
 	usage.Complete(cmd, "scope", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return strings.Split(scopeNames(), ", "), cobra.ShellCompDirectiveNoFileComp
 	})
@@ -131,7 +138,8 @@ func getCommand(c *command.Line) *cobra.Command {
 				rate = fmt.Sprintf("%g requests per second, %d at once", t.Rate, t.Burst)
 			}
 			return c.Pairs([2]string{"id", t.ID}, [2]string{"name", t.Name}, [2]string{"scopes", strings.Join(t.Scopes, ", ")},
-				[2]string{"domains", cmp.Or(strings.Join(t.Domains, ", "), "all")}, [2]string{"rate", rate},
+				[2]string{"domains", cmp.Or(strings.Join(t.Domains, ", "), "all")},
+				[2]string{"space", t.Space}, [2]string{"rate", rate},
 				[2]string{"created", output.Time(t.CreatedAt)}, [2]string{"by", output.Who(t.CreatedBy, t.CreatedByName)}, [2]string{"user", t.UserName},
 				[2]string{"expires", timeOrNever(t.ExpiresAt)}, [2]string{"last used", timeOrNever(t.LastUsedAt)})
 		},
@@ -146,16 +154,30 @@ func listCommand(c *command.Line) *cobra.Command {
 			if err != nil || c.JSON {
 				return c.WriteUnless(err, got)
 			}
-			var rows [][]string
-			for _, t := range list.Tokens {
-				rows = append(rows, []string{
-					t.ID, t.Name, strings.Join(t.Scopes, ","), cmp.Or(strings.Join(t.Domains, ","), "all"),
-					output.Time(t.CreatedAt), timeOrNever(t.ExpiresAt), timeOrNever(t.LastUsedAt),
-				})
-			}
-			return c.Table("ID", "NAME", "SCOPES", "DOMAINS", "CREATED", "EXPIRES", "LAST USED").Write(rows)
+			return writeTokens(c, list.Tokens)
 		},
 	}
+}
+
+// writeTokens writes a table, which has a column for spaces only if a token is limited to one.
+func writeTokens(c *command.Line, tokens []client.Token) error {
+	head := []string{"ID", "NAME", "SCOPES", "DOMAINS", "CREATED", "EXPIRES", "LAST USED"}
+	hasSpaces := slices.ContainsFunc(tokens, func(t client.Token) bool { return t.Space != "" })
+	if hasSpaces {
+		head = append(head, "SPACE")
+	}
+	var rows [][]string
+	for _, t := range tokens {
+		row := []string{
+			t.ID, t.Name, strings.Join(t.Scopes, ","), cmp.Or(strings.Join(t.Domains, ","), "all"),
+			output.Time(t.CreatedAt), timeOrNever(t.ExpiresAt), timeOrNever(t.LastUsedAt),
+		}
+		if hasSpaces {
+			row = append(row, cmp.Or(t.Space, "all"))
+		}
+		rows = append(rows, row)
+	}
+	return c.Table(head...).Write(rows)
 }
 
 func revokeCommand(c *command.Line) *cobra.Command {

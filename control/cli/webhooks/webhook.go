@@ -20,8 +20,11 @@ func Command(c *command.Line) *cobra.Command {
 	webhooks := command.Objects[client.Webhook]{One: "webhook", Many: "webhooks"}
 	cmd.AddCommand(
 		webhooks.List(c, "List the webhooks", row, "NAME", "FORMAT", "EVENTS", "STATE", "URL"),
-		webhooks.Show(c, "Show a webhook and its pending events", pairs),
+		webhooks.Show(c, "Show a webhook and its pending events", func(w *client.Webhook) [][2]string {
+			return append(pairs(w), webhooks.OrphanPair(w.Name, w.Orphaned, "delivery is paused and events wait"))
+		}),
 		setCommand(c, webhooks),
+		webhooks.Adopt(c, "Adopt a webhook, so that its events are delivered again"),
 		webhooks.Delete(c, "Delete a webhook and its undelivered events"),
 		testCommand(c), logCommand(c), redeliverCommand(c),
 	)
@@ -32,6 +35,9 @@ func row(w *client.Webhook) []string {
 	state := fmt.Sprintf("%d waiting", w.Waiting)
 	if w.Paused {
 		state += ", paused"
+	}
+	if w.Orphaned {
+		state += ", " + command.OrphanState(w.Orphaned)
 	}
 	if w.Dropped+w.GivenUp > 0 {
 		state += fmt.Sprintf(", %d lost", w.Dropped+w.GivenUp)
