@@ -193,9 +193,9 @@ class Session {
 		if (!this.may('update-link') || !roles?.length) {
 			return this.may('update-link'); // a token's rights are the same for all links
 		}
-		const covered = (...names: string[]) =>
-			roles.some((r) => names.includes(r.role) && ((!r.domain && !r.space) || r.domain === link.domain || (!!r.space && r.space === link.space)));
-		const shared = roles.some((r) => r.role === 'member' && r.space && r.space === link.space);
+		const here = roles.filter((r) => (!r.domain || r.domain === link.domain) && (!r.space || r.space === link.space));
+		const covered = (...names: string[]) => here.some((r) => names.includes(r.role));
+		const shared = here.some((r) => r.role === 'member' && r.space);
 		// Of other links, members see those that colleagues left them, and what viewers see.
 		const own = roles.some((r) => r.role === 'member') && (link.created_by === id || !covered('viewer'));
 		return covered('owner', 'editor') || shared || own;
@@ -204,7 +204,7 @@ class Session {
 	/** The spaces for new links, for people who may make links nowhere else; empty: others. */
 	get onlySpaces(): string[] {
 		const makes = (this.me?.roles ?? []).filter((r) => r.role !== 'viewer');
-		return makes.every((r) => r.space) ? makes.map((r) => r.space ?? '') : [];
+		return makes.every((r) => r.space) ? [...new Set(makes.map((r) => r.space ?? ''))] : [];
 	}
 }
 

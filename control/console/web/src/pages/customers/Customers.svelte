@@ -94,7 +94,7 @@
 	<p class="second"><strong>{w().known(known, tiers.customers)}</strong><br /><span class="soft">{sentences(w().visits, w().guess)}</span></p>
 	<details class="second"><summary>{w().how}</summary>{w().howText}</details>
 
-	<div class="names"><Names of={some.map((c) => c.customer)} /></div>
+	<div class="names"><Names {domain} of={some.map((c) => c.customer)} /></div>
 	<header><h2>{w().tiers}</h2><span class="second soft">{w().of(tiers.currency)}</span>{#if session.may('put-tier-limits')}<Button kind="bare" onclick={() => open('settings')}>{w().limits}</Button>{/if}</header>
 	<ul>
 		{#each tiers.tiers ?? [] as t (t.tier)}

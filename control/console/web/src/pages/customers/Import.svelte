@@ -1,6 +1,7 @@
 <script lang="ts">
 	import { untrack } from 'svelte';
 	import { errorMessage } from '../../api/problem';
+	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -34,6 +35,8 @@
 	const lacksCurrency = $derived(column('currency').some((cell) => !cell) && (!chinese || chosen.currency !== undefined || column('value').some((cell) => /[^\d.,\s¥￥元+-]/.test(cell))));
 	const ready = $derived(chosen.order !== undefined && chosen.customer !== undefined);
 
+	catalog.load();
+
 	async function read(file: File | undefined) {
 		busy = true;
 		const rows = file && (await readTable(file).catch(() => undefined));
@@ -55,6 +58,7 @@
 		{#if result.problems.length}<Note>{w().wrong(result.problems.length)} {#each result.problems.slice(0, 20) as one, i (i)}<br />{escapeControls(one)}{/each}</Note>{/if}
 	{:else}
 		<p class="soft">{w().importHelp}</p>
+		{#if domain && catalog.domains.length > 1}<p>{w().allFor(domain)}</p>{/if}
 		<TableFile label={w().choose} onchoose={read} />
 		{#if busy}<Loading />{:else if table.length > 1}
 			<div>

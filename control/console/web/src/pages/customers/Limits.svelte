@@ -32,7 +32,7 @@
 		done();
 	}
 	const save = () => change(() => api.PUT('/v1/customers/limits', { body: { domain, key: Number(fields.key), high: Number(fields.high), lost_after: Number(fields.lost) } }));
-	const forget = () => change(async () => api.POST('/v1/customers/forget', { body: { domain, customers: [await idOf(fields.who, reading)] } }), w().forgotten);
+	const forget = () => change(async () => api.POST('/v1/customers/forget', { body: { domain, customers: [await idOf(fields.who, domain, reading)] } }), w().forgotten);
 </script>
 
 <Dialog open title={w().limits} onclose={done}>

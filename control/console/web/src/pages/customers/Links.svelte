@@ -111,7 +111,7 @@
 			return '';
 		}
 		const rows = table.length ? table.slice(1) : [[who]];
-		const ids = await idsOf(rows.map((row) => row[column] ?? ''), reading);
+		const ids = await idsOf(rows.map((row) => row[column] ?? ''), domain, reading);
 		const hidden = [...ids].filter(([name, id]) => name && !id).length;
 		if (hidden && !table.length) {
 			throw { detail: w().unclear() };
@@ -141,7 +141,7 @@
 		<h3>{w().links}</h3>
 	{/if}
 	<p class="soft">{tier ? w().messagesHelp : w().linksHelp}</p>
-	{#if tier}<Names of={people.map((c) => c.customer)} />{/if}
+	{#if tier}<Names {domain} of={people.map((c) => c.customer)} />{/if}
 	{#if targets}
 		{#if tier && invites && !targets.some((t) => t.pass)}<Note title={w().noGroup}><a href="/groups?new&kind=vip&invite" onclick={() => keepInvitation({ tier, text: edited })}>{w().makeGroup}</a></Note>{/if}
 		<Choice label={w().to} options={[...targets.map((t): [string, string] => [t.slug, t.title ? `${t.title} (${t.slug})` : t.slug]), ['', w().other]]} bind:value={chosen} />

@@ -11,7 +11,7 @@
 	import { customersWords as w } from './words';
 
 	/** If only hashes of some customers' numbers are known, finds the numbers in the shop's table, which stays here. */
-	let { of }: { of: string[] } = $props();
+	let { domain, of }: { domain: string; of: string[] } = $props();
 
 	let table: string[][] = $state.raw([]);
 	let column = $state(0);
@@ -33,7 +33,8 @@
 			return;
 		}
 		const how = { ...reading };
-		const timer = setTimeout(() => idsOf(people, how).then(() => ([problem, searched] = ['', true]), (error: unknown) => (problem = errorMessage(error))), 500); // while somebody types
+		const keyOf = domain; // read here, so that the table is looked through again for another domain
+		const timer = setTimeout(() => idsOf(people, keyOf, how).then(() => ([problem, searched] = ['', true]), (error: unknown) => (problem = errorMessage(error))), 500); // while somebody types
 		return () => clearTimeout(timer);
 	});
 </script>

@@ -5,11 +5,13 @@
 	import { settle } from '../../api/settle';
 	import { ifMatch, isTaken } from '../../api/version';
 	import { toWrong } from '../../app/focus';
+	import { spaces } from '../../catalog/spaces.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
+	import Choice from '../groups/Choice.svelte';
 	import { settingsWords } from '../settings/words';
 	import { idOf, usual } from './ids';
 	import { partnerWords as w } from './partnerWords';
@@ -28,8 +30,11 @@
 	const short = $derived(name.trim().toLowerCase());
 	const fits = $derived(/^[a-z][a-z0-9_-]*$/.test(short));
 	let url = $state('');
+	let space = $state(old?.space ?? '');
 	let error: unknown = $state.raw();
 	let tried = $state(false);
+
+	spaces.load();
 
 	async function save() {
 		tried = true;
@@ -39,16 +44,16 @@
 		}
 		const { title, customer, payout } = fields;
 		const path = { name: short };
-		const own = customer === (old?.customer ?? '') ? customer : customer.trim() && (await idOf(customer, reading).catch((thrown: unknown) => void (error = thrown)));
+		const own = customer === (old?.customer ?? '') ? customer : customer.trim() && (await idOf(customer, stored?.domain ?? '', reading).catch((thrown: unknown) => void (error = thrown)));
 		if (own === undefined) {
 			void toWrong();
 			return;
 		}
-		const saved = await settle(api.PUT('/v1/partners/{name}', { params: { path, header: ifMatch(stored) }, body: { title, customer: own, payout, paused, share: Number(fields.share), window: Number(fields.window), hold: Number(fields.hold), ...(old?.domain ? { domain: old.domain } : {}) } }));
+		const saved = await settle(api.PUT('/v1/partners/{name}', { params: { path, header: ifMatch(stored) }, body: { title, customer: own, payout, paused, share: Number(fields.share), window: Number(fields.window), hold: Number(fields.hold), ...(stored?.domain ? { domain: stored.domain } : {}), ...(space ? { space } : {}) } }));
 		error = saved.error;
 		stored = saved.data ?? stored;
 		if (saved.data && url.trim()) {
-			error = (await settle(api.POST('/v1/links', { body: { url: url.trim(), slug: saved.data.name, title, tags: [saved.data.tag], click_parameter: 'sclid' } }))).error;
+			error = (await settle(api.POST('/v1/links', { body: { url: url.trim(), slug: saved.data.name, title, domain: saved.data.domain, space: saved.data.space, tags: [saved.data.tag], click_parameter: 'sclid' } }))).error;
 		}
 		if (!error) {
 			done(path.name);
@@ -63,6 +68,9 @@
 	{#if !old}
 		<Field label={w().ending} bind:value={name} required placeholder="li" error={(short || tried) && !fits ? w().endingHelp : isTaken(error, stored) ? settingsWords().taken(short) : undefined} />
 		<Field label={w().leads} bind:value={url} type="url" placeholder="https://" />
+	{/if}
+	{#if !stored && spaces.all.length}
+		<Choice label={w().space} options={[['', w().anySpace], ...spaces.options]} bind:value={space} />
 	{/if}
 	<div>
 		<Field label={w().share} type="number" bind:value={fields.share} error={fieldError(error, 'share')} /><Field label={w().window} type="number" bind:value={fields.window} error={fieldError(error, 'window')} /><Field label={w().hold} type="number" bind:value={fields.hold} error={fieldError(error, 'hold')} />

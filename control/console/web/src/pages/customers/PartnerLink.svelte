@@ -18,8 +18,8 @@
 	let error: unknown = $state.raw();
 
 	async function save() {
-		const { title = '', domain, tag } = partner;
-		error = (await settle(api.POST('/v1/links', { body: { url: url.trim(), title, domain, tags: [tag], click_parameter: 'sclid', ...(slug.trim() ? { slug: slug.trim() } : {}) } }))).error;
+		const { title = '', domain, space, tag } = partner;
+		error = (await settle(api.POST('/v1/links', { body: { url: url.trim(), title, domain, space, tags: [tag], click_parameter: 'sclid', ...(slug.trim() ? { slug: slug.trim() } : {}) } }))).error;
 		if (!error) {
 			done();
 		}

@@ -1,5 +1,6 @@
 <script lang="ts">
 	import { api, type Schemas } from '../../api/client';
+	import { errorMessage, statusOf } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { download } from '../../app/download.svelte';
 	import Button from '../../parts/Button.svelte';
@@ -17,7 +18,8 @@
 
 	async function load(month = '') {
 		const answer = await settle(api.POST('/v1/partners/read', { body: { key, ...(month ? { month } : {}) } }));
-		[page, error] = [answer.data ?? page, answer.error];
+		error = answer.error;
+		page = statusOf(error) === 404 ? undefined : (answer.data ?? page);
 		document.title = page?.title ?? w().partner;
 	}
 	void load();
@@ -36,7 +38,7 @@
 				</section>
 			{/each}
 		</Statement>
-	{:else if error}<Empty whole title={w().gone} />{:else}<Loading />{/if}
+	{:else if error}<Empty whole title={w().gone}>{errorMessage(error)}</Empty>{:else}<Loading />{/if}
 </main>
 
 <style>

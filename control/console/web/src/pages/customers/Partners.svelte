@@ -7,12 +7,16 @@
 	import { route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
+	import { spaces } from '../../catalog/spaces.svelte';
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Empty from '../../parts/Empty.svelte';
 	import Loading from '../../parts/Loading.svelte';
 	import Note from '../../parts/Note.svelte';
+	import Orphaned from '../../parts/Orphaned.svelte';
+	import { orphanWords } from '../../parts/orphanWords';
+	import State from '../../parts/State.svelte';
 	import Tabs from '../../parts/Tabs.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, sentences } from '../../text/format';
@@ -32,6 +36,8 @@
 	const path = $derived({ name });
 	const query = $derived(route.query.get('month') ? { month: route.query.get('month') ?? '' } : {});
 	let owed: Schemas['OwedBody'][] | undefined = $state.raw();
+	/** The names of the partners whose pages are paused. */
+	let orphans: string[] = $state.raw([]);
 	let partner: Schemas['PartnerBody'] | undefined = $state.raw();
 	let statement: Schemas['StatementBody'] | undefined = $state.raw();
 	/** The current month's, which knows of all orders that wait for a decision. */
@@ -46,10 +52,25 @@
 	/** Why the last change was not made. */
 	let refused: unknown = $state.raw();
 
+	async function readOrphans() {
+		const found: string[] = [];
+		let cursor = '';
+		do {
+			const { data } = await settle(api.GET('/v1/partners', { params: { query: cursor ? { cursor } : {} } }));
+			if (!data) {
+				return;
+			}
+			found.push(...(data.partners ?? []).filter((one) => one.orphaned).map((one) => one.name));
+			cursor = data.next_cursor ?? '';
+		} while (cursor);
+		orphans = found;
+	}
+
 	async function read() {
 		if (!name) {
 			const answer = await settle(api.GET('/v1/commissions', { params: { query } }));
 			[owed, error] = [answer.data?.partners ?? owed, answer.error];
+			await readOrphans();
 			return;
 		}
 		const of = (query: { month?: string }) => settle(api.GET('/v1/partners/{name}/statement', { params: { path, query } }));
@@ -57,6 +78,7 @@
 		[partner, statement, latest, error] = [one.data, two.data, (current ?? two).data, one.error ?? two.error];
 	}
 	$effect(() => follow(() => void read()));
+	spaces.load();
 
 	async function change(asked: Promise<{ error?: unknown }>) {
 		refused = (await settle(asked)).error;
@@ -106,6 +128,7 @@
 </header>
 <Tabs label={customersWords().title} tabs={Object.entries(customersWords().tabs)} current="/customers/partners" />
 {#if refused ?? error}<Note kind="bad">{errorMessage(refused ?? error)}</Note>{/if}
+{#if name && partner?.orphaned}<Orphaned kind="partner" {name} onadopted={read} />{/if}
 {#if name && statement && partner}
 	<div>
 		<section>
@@ -118,6 +141,7 @@
 				<p class="second soft">{w().paidHow}</p>
 			{/if}
 			{#each statement.links ?? [] as l (l.url)}<p><a href={l.url}>{l.url.replace(/^https?:\/\//, '')}</a><br /><span class="second soft">{w().clicks(l.clicks, statement.links?.length === 1 ? statement.orders : undefined)}</span></p>{/each}
+			{#if partner.space}<p class="second soft">{w().onlyIn(spaces.title(partner.space))}</p>{/if}
 			{#if session.may('create-link')}<Button icon="plus" onclick={() => (linking = true)}>{w().addLink}</Button>{/if}
 			<p class="second soft">{w().unconfirmed}</p>
 			<Button onclick={() => (connecting = true)}>{resultsWords().connect}</Button>
@@ -127,6 +151,7 @@
 	<ul>
 		{#each owed as p (p.partner)}
 			<li><a href="/customers/partners/{p.partner}?month={p.month}"><strong>{escapeControls(p.title)}</strong><span class="soft">{w().orders(p.orders)}</span><span>{w().states.payable} {all(p.due, true)}</span><span class="soft">{w().held} {all(p.held, true)}</span><span class="soft">{w().states.paid} {all(p.paid, true)}</span></a>
+				{#if orphans.includes(p.partner)}<p><State kind="paused">{orphanWords().state}</State></p>{/if}
 				{#if p.undecided}<a class="undecided" href="/customers/partners/{p.partner}?month={p.undecided_from}">{w().waiting(p.undecided)}</a>{/if}
 			</li>
 		{/each}

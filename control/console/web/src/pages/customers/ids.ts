@@ -1,5 +1,5 @@
-// Ids of customers. Phone numbers, addresses for e-mail and numbers of identity cards are hashed with the installation's
-// key: the shop's server can do the same, and nobody without the key can try out all numbers.
+// Ids of customers. Phone numbers, addresses for e-mail and numbers of identity cards are hashed with the key of the
+// customers' domain: the shop's server can do the same, and nobody without the key can try out all numbers.
 import { SvelteMap } from 'svelte/reactivity';
 import { api } from '../../api/client';
 import { language } from '../../text/language.svelte';
@@ -23,8 +23,9 @@ export const usual = (): Reading => ({ country: language.code === 'zh' ? '86' : 
 /** Whether any of these numbers need somebody to say how they are read. */
 export const unsure = (people: string[]): boolean => people.some((name) => doubtful(name, language.code === 'zh' ? '86' : '1'));
 
-/** The ids of customers by what a table or somebody calls them. Numbers that are hidden or rounded have none. */
-export async function idsOf(people: Iterable<string>, { country, own }: Reading): Promise<Map<string, string>> {
+/** The ids of a domain's customers by what a table or somebody calls them. Numbers that are hidden or rounded have
+ * none. An empty domain is the one that the API takes for requests that name none. */
+export async function idsOf(people: Iterable<string>, domain: string, { country, own }: Reading): Promise<Map<string, string>> {
 	const ids = new Map<string, string>();
 	const secrets = new Map<string, string[]>(); // each with the ways in which the table writes it
 	for (const name of new Set(people)) {
@@ -41,7 +42,7 @@ export async function idsOf(people: Iterable<string>, { country, own }: Reading)
 	if (!secrets.size) {
 		return ids;
 	}
-	const { data, error } = await api.GET('/v1/customers/key');
+	const { data, error } = await api.GET('/v1/customers/key', { params: { query: domain ? { domain } : {} } });
 	if (!data) {
 		throw error;
 	}
@@ -62,8 +63,8 @@ export async function idsOf(people: Iterable<string>, { country, own }: Reading)
 }
 
 /** The id of one customer, whom somebody has named in a field. */
-export async function idOf(name: string, reading: Reading): Promise<string> {
-	const id = (await idsOf([name], reading)).get(name);
+export async function idOf(name: string, domain: string, reading: Reading): Promise<string> {
+	const id = (await idsOf([name], domain, reading)).get(name);
 	if (!id) {
 		throw { detail: w().unclear() };
 	}

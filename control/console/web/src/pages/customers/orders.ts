@@ -57,7 +57,7 @@ export async function send(rows: string[][], chosen: Chosen, how: { domain: stri
 	if (rows.some((row) => rounded.test(get(row, 'order')))) {
 		throw { detail: w().rounded };
 	}
-	const ids = await idsOf(rows.map((row) => get(row, 'customer')), how.reading);
+	const ids = await idsOf(rows.map((row) => get(row, 'customer')), how.domain, how.reading);
 	interface Order { row: string[]; value: number; refunded: number }
 	const orders = new Map<string, Order>();
 	const sum: Sent = { accepted: 0, known: 0, again: 0, hidden: 0, unpaid: 0, problems: [] };

@@ -4,7 +4,7 @@ import { escapeControls } from '../../text/format';
 import { language } from '../../text/language.svelte';
 
 const verbs: Record<string, string> = {
-	accept: '接受', begin: '开始', cancel: '取消', change: '更改', create: '新建', delete: '删除', edit: '修改', end: '结束', finalize: '完成', halt: '停止', import: '导入', issue: '签发', keep: '设置', note: '记录',
+	accept: '接受', adopt: '接管', begin: '开始', cancel: '取消', change: '更改', create: '新建', delete: '删除', edit: '修改', end: '结束', finalize: '完成', halt: '停止', import: '导入', issue: '签发', keep: '设置', note: '记录',
 	promote: '启用', purge: '彻底删除', push: '推送', put: '设置', redeem: '使用', redeliver: '重发', remove: '移除', rename: '改名', renew: '更新', restore: '恢复', revoke: '撤销',
 	rollback: '退回', rotate: '更换', set: '设置', settle: '结算', sign: '签发', stage: '上传', store: '保存', test: '测试', transfer: '转移', undo: '撤回', update: '修改',
 };
@@ -14,7 +14,7 @@ const things: Record<string, string> = {
 	chunk: '文件', cluster: '集群升级', customers: '客户', partner: '推荐人', commissions: '佣金', tiers: '客户分层标准', delivery: '通知', 'kit-use': '模板内容', domain: '域名', 'domain-file': '域名文件', edit: '批量修改', filter: '规则', 'group-members': '群成员', identity: '节点身份', import: '导入',
 	'join-token': '加入令牌', leadership: '主节点', link: '短链', list: '名单', 'list-part': '名单', links: '短链', 'live-code': '群活码', 'live-links': '换码链接', 'live-pass': '入群邀请', 'live-pass-key': '入群邀请密钥',
 	'live-secret': '换码链接', 'live-slot': '群', 'live-slot-code': '群码', 'live-slot-members': '群成员', member: '控制节点', node: '控制节点', ownership: '归属', platform: '平台', refused: '被拒绝的请求', secret: '密钥',
-	session: '登录', provider: '单点登录', applicant: '登录申请', mail: '邮件服务器', sessions: '登录', user: '用户', space: '空间', invitation: '邀请', me: '自己的资料', 'session-code': '登录码', signer: '签名密钥', template: '模板', token: '令牌', trash: '回收站', 'trash-retention': '回收站期限', voters: '投票节点数', webhook: '通知', 'week-picture': '排期图片',
+	session: '登录', share: '分享页面', provider: '单点登录', applicant: '登录申请', mail: '邮件服务器', sessions: '登录', user: '用户', space: '空间', invitation: '邀请', me: '自己的资料', 'session-code': '登录码', signer: '签名密钥', template: '模板', token: '令牌', trash: '回收站', 'trash-retention': '回收站期限', voters: '投票节点数', webhook: '通知', 'week-picture': '排期图片',
 };
 
 const sums: Record<string, string> = { 'to the trash': '放进回收站', 'from the trash': '从回收站', purged: '彻底删除', 'slug freed': '后缀已释放' };

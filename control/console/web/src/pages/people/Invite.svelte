@@ -10,6 +10,7 @@
 	import type { LiveCode } from '../groups/groups';
 	import CreatorFields from './CreatorFields.svelte';
 	import { moved, placeOf, places, shared } from './places';
+	import RoleDomain from './RoleDomain.svelte';
 	import { kinds, type Role } from './roles';
 	import Ready from './Ready.svelte';
 	import { peopleWords as w } from './words';
@@ -26,13 +27,15 @@
 
 	const options = $derived(places(role, codes));
 	const place = $derived(role.space || options.some(([one]) => one === placeOf(role)) ? placeOf(role) : (options[0]?.[0] ?? ''));
+	/** The role at the place that the form shows, which may be a default that nobody has chosen. */
+	const placed = $derived(place === placeOf(role) ? role : moved(role, place));
 	const wrongName = $derived(fieldError(error, 'name'));
 	const wrongAddress = $derived(fieldError(error, 'address'));
 
 	async function make(event: SubmitEvent) {
 		event.preventDefault();
 		busy = true;
-		const { template, tags, ...rest } = moved(role, place);
+		const { template, tags, ...rest } = placed;
 		const given = role.role === 'creator' ? { ...rest, ...(template ? { template } : {}), ...(tags ? { tags } : {}) } : rest;
 		const stored = await shared(given, codes);
 		if (stored.error) {
@@ -68,6 +71,7 @@
 			{/each}
 		</fieldset>
 		{#if options.length > 1}<Choice label={w().invite.where} {options} bind:value={() => place, (to) => (role = moved(role, to))} />{/if}
+		<RoleDomain bind:value={() => placed, (to) => (role = to)} />
 		{#if role.role === 'creator'}<CreatorFields bind:value={role} />{/if}
 		{#if error && !wrongName && !wrongAddress}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 		{#if !made}<Button kind="main" type="submit" {busy}>{w().invite.make}</Button>{/if}

@@ -11,7 +11,8 @@
 	import FormDialog from '../groups/FormDialog.svelte';
 	import type { LiveCode } from '../groups/groups';
 	import CreatorFields from './CreatorFields.svelte';
-	import { moved, placeOf, places, shared } from './places';
+	import { freeDomains, moved, placeOf, places, shared } from './places';
+	import RoleDomain from './RoleDomain.svelte';
 	import { kinds, roleWords, type Kind, type Role } from './roles';
 	import { peopleWords as w } from './words';
 
@@ -19,8 +20,9 @@
 	let { user, codes, onsaved, onclose }: { user: Schemas['UserBody']; codes: LiveCode[]; onsaved: () => void; onclose: () => void } = $props();
 
 	let roles: Role[] = $state.raw(untrack(() => user.roles ?? []));
-	const taken = $derived(roles.map(placeOf));
-	const free = $derived(places({ role: 'member' }, codes).filter(([place]) => !taken.includes(place)));
+	/** Whether there is room for one more role at a place. A space has room for one on each domain. */
+	const hasRoom = (place: string, others: Role[]) => freeDomains(moved({ role: 'member' }, place), others).length > 0;
+	const free = $derived(places({ role: 'member' }, codes).filter(([place]) => hasRoom(place, roles)));
 
 	const set = (i: number, role: Role) => (roles = roles.map((old, at) => (at === i ? role : old)));
 
@@ -49,15 +51,17 @@
 
 <FormDialog title={w().roles.title(escapeControls(user.name))} how={w().roles.how} verb={common().save} done={save} {onclose}>
 	{#each roles as role, i (i)}
+		{@const others = roles.filter((_, at) => at !== i)}
 		<div class="role">
 			<Choice label={w().roles.what} options={kinds.map((kind) => [kind, roleWords().does[kind]])} bind:value={() => role.role, (kind) => set(i, as(role, kind as Kind))} />
-			<Choice label={w().roles.where} options={places(role, codes).filter(([place]) => place === placeOf(role) || !taken.includes(place))} bind:value={() => placeOf(role), (place) => set(i, moved(role, place))} />
-			{#if roles.length > 1}<Button kind="bare" icon="close" label={w().roles.drop} onclick={() => (roles = roles.filter((_, at) => at !== i))} />{/if}
+			<Choice label={w().roles.where} options={places(role, codes).filter(([place]) => place === placeOf(role) || hasRoom(place, others))} bind:value={() => placeOf(role), (place) => set(i, moved(role, place, others))} />
+			{#if roles.length > 1}<Button kind="bare" icon="close" label={w().roles.drop} onclick={() => (roles = others)} />{/if}
 		</div>
+		<RoleDomain {others} bind:value={() => role, (to) => set(i, to)} />
 		<p class="second">{w().invite.kinds[role.role][1]}</p>
 		{#if role.role === 'creator'}<CreatorFields bind:value={() => role, (to) => set(i, to)} />{/if}
 	{/each}
-	{#if free[0]}{@const [place] = free[0]}<div><Button kind="bare" icon="plus" onclick={() => (roles = [...roles, moved({ role: 'member' }, place)])}>{w().roles.add}</Button></div>{/if}
+	{#if free[0]}{@const [place] = free[0]}<div><Button kind="bare" icon="plus" onclick={() => (roles = [...roles, moved({ role: 'member' }, place, roles)])}>{w().roles.add}</Button></div>{/if}
 </FormDialog>
 
 <style>

@@ -1,4 +1,5 @@
-// Where a role applies: everywhere, for a domain, in a space or for a live code.
+// Where a role applies: everywhere, for a domain, in a space or for a live code. A role in a space can be
+// limited to one domain as well.
 import { api, onceKey } from '../../api/client';
 import { settle } from '../../api/settle';
 import { session } from '../../app/session.svelte';
@@ -11,14 +12,42 @@ import { roleWords, type Role } from './roles';
 /** A live code that is in no space, as the space of a role until that is saved: see shared. */
 export const spaceOf = (code: Pick<LiveCode, 'domain' | 'slug' | 'space'>): string => code.space || `${code.domain}/${code.slug}`;
 
-/** The place as the value of an option; empty: everywhere. */
-export const placeOf = (role: Role): string => (role.domain ? `domain/${role.domain}` : role.space ? `space/${role.space}` : '');
+/** The place as the value of an option; empty: everywhere. The domain of a role in a space is a choice of its own. */
+export function placeOf(role: Role): string {
+	if (role.space) {
+		return `space/${role.space}`;
+	}
+	return role.domain ? `domain/${role.domain}` : '';
+}
 
-/** The role at another place. */
-export function moved(role: Role, place: string): Role {
+const managesAll = (): boolean => session.me?.scopes?.includes('admin') ?? false;
+const ownerRoles = (): Role[] => (session.me?.roles ?? []).filter((one) => one.role === 'owner');
+
+/** The role on a domain; empty: on any. */
+export function onDomain(role: Role, domain: string): Role {
+	const { domain: _, ...rest } = role;
+	return domain ? { ...rest, domain } : rest;
+}
+
+/** The domains for which the user can give a role at its place, without those that somebody's other roles have there.
+ * An empty one means any domain. */
+export function freeDomains(role: Role, others: Role[] = []): string[] {
+	let domains = [role.domain ?? ''];
+	if (role.space) {
+		const owned = ownerRoles().filter((one) => one.space === role.space).map((one) => one.domain ?? '');
+		const choices = catalog.domains.length > 1 ? catalog.domains.map(({ name }) => name) : [];
+		domains = managesAll() || owned.includes('') ? ['', ...choices] : owned;
+	}
+	const taken = others.filter((one) => placeOf(one) === placeOf(role)).map((one) => one.domain ?? '');
+	return domains.filter((domain) => !taken.includes(domain));
+}
+
+/** The role at another place; in a space, on the first domain that is free. */
+export function moved(role: Role, place: string, others: Role[] = []): Role {
 	const { domain: _, space: __, ...rest } = role;
 	const [, kind, name] = /^(domain|space)\/(.+)$/.exec(place) ?? [];
-	return kind ? { ...rest, [kind]: name } : rest;
+	const there: Role = kind ? { ...rest, [kind]: name } : rest;
+	return there.space ? onDomain(there, freeDomains(there, others)[0] ?? '') : there;
 }
 
 /** The places whose people the user manages, as options for a role. */
@@ -28,8 +57,8 @@ export function places({ role }: Role, codes: LiveCode[]): [string, string][] {
 		...codes.filter((code) => !code.space).map((code): [string, string] => [`space/${spaceOf(code)}`, w().roles.code(nameOf(code))]),
 		...spaces.options.map(([name, title]): [string, string] => [`space/${name}`, title]), ...catalog.domains.map(({ name }): [string, string] => [`domain/${name}`, name]),
 	];
-	const owned = (session.me?.roles ?? []).filter((one) => one.role === 'owner').map(placeOf);
-	return session.me?.scopes?.includes('admin') ? all : all.filter(([place]) => owned.includes(place));
+	const owned = ownerRoles().map(placeOf);
+	return managesAll() ? all : all.filter(([place]) => owned.includes(place));
 }
 
 /** The role as it is stored: a live code that it is for gets a space of its own. */

@@ -18,6 +18,8 @@ export const roleWords = words({
 		from: (template: string) => `, from “${template}”`,
 		everywhere: 'Everywhere', own: 'Only their own links',
 		nothing: 'No role yet',
+		domain: 'On which domain?', anyDomain: 'All domains',
+		spaceOn: (space: string, domain: string) => `${space} on ${domain}`,
 	},
 	zh: {
 		does: {
@@ -26,6 +28,8 @@ export const roleWords = words({
 		from: (template: string) => `，用模板“${template}”`,
 		everywhere: '全部短链', own: '只有自己建的短链',
 		nothing: '还没有权限',
+		domain: '限定域名', anyDomain: '所有域名',
+		spaceOn: (space: string, domain: string) => `${domain} 上的${space}`,
 	},
 });
 
@@ -33,4 +37,10 @@ export const roleWords = words({
 export const does = (role: Role): string => roleWords().does[role.role] + (role.template ? roleWords().from(escapeControls(templates.options.find(([name]) => name === role.template)?.[1] ?? role.template)) : '');
 
 /** Where a role applies. */
-export const where = (role: Role): string => role.domain || (role.space ? spaces.title(role.space) : ['member', 'creator'].includes(role.role) ? roleWords().own : roleWords().everywhere);
+export function where(role: Role): string {
+	if (role.space) {
+		const space = spaces.title(role.space);
+		return role.domain ? roleWords().spaceOn(space, role.domain) : space;
+	}
+	return role.domain || (['member', 'creator'].includes(role.role) ? roleWords().own : roleWords().everywhere);
+}

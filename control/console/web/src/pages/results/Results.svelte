@@ -7,6 +7,8 @@
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Note from '../../parts/Note.svelte';
+	import Orphaned from '../../parts/Orphaned.svelte';
+	import { orphanWords } from '../../parts/orphanWords';
 	import State from '../../parts/State.svelte';
 	import { dayRange, escapeControls } from '../../text/format';
 	import TagFilter from '../links/TagFilter.svelte';
@@ -14,6 +16,7 @@
 	import { settingsWords } from '../settings/words';
 	import Campaign from './Campaign.svelte';
 	import Figures from './Figures.svelte';
+	import Place from './Place.svelte';
 	import { stageOf, type Stage } from './stage';
 	import { resultsWords as w } from './words';
 
@@ -38,7 +41,7 @@
 	void list();
 	/** Who gets the campaign's report on Mondays. */
 	let hooks: Schemas['WebhookBody'][] = $state.raw([]);
-	const told = $derived(hooks.filter((h) => !h.paused && !h.slug && (!h.events?.length || h.events.includes('campaign.report')) && (!h.tag || h.tag === now?.tag) && (!h.domain || h.domain === now?.domain)));
+	const told = $derived(hooks.filter((h) => !h.paused && !h.orphaned && !h.slug && (!h.events?.length || h.events.includes('campaign.report')) && (!h.tag || h.tag === now?.tag) && (!h.domain || h.domain === now?.domain)));
 	$effect(() => {
 		if (name && session.may('put-webhook')) {
 			void settle(api.GET('/v1/webhooks')).then(({ data }) => (hooks = data?.webhooks ?? hooks));
@@ -72,14 +75,16 @@
 {#if !name && !link.length && !space}
 	<nav>
 		{#if route.query.get('days') !== 'now'}<TagFilter one chosen={tag ? [tag] : []} />{/if}
-		{#each tag ? [] : campaigns as c (c.name)}<a href="/results/{c.name}">{escapeControls(c.title || c.name)}</a>{/each}
+		{#each tag ? [] : campaigns as c (c.name)}<a href="/results/{c.name}">{escapeControls(c.title || c.name)}{#if c.orphaned}<span class="soft">{` · ${orphanWords().state}`}</span>{/if}</a>{/each}
 		{#if session.may('put-campaign')}<Button kind="bare" icon="plus" onclick={() => (editing = true)}>{w().create}</Button>{/if}
 	</nav>
 {/if}
+{#if now?.orphaned}{#key name}<Orphaned kind="campaign" {name} onadopted={list} />{/key}{/if}
+{#if now}<Place place={now.place} />{/if}
 {#if marked && session.may('create-link')}
 	<p class="soft">{w().counts(escapeControls(marked))} <a href="/new?{new URLSearchParams({ tag: marked, ...(now?.goal === 'orders' ? { orders: '1' } : {}) })}">{w().addNew}</a> · <a href="/links?{new URLSearchParams({ add: marked })}">{w().addOld}</a></p>
 {/if}
-{#if told.length}<p class="soft">{w().reportsTo} <a href="/settings/webhooks">{told.map((h) => h.name).join(', ')}</a> <Button kind="bare" onclick={send}>{w().sendNow}</Button></p>{/if}
+{#if told.length && !now?.orphaned}<p class="soft">{w().reportsTo} <a href="/settings/webhooks">{told.map((h) => h.name).join(', ')}</a> <Button kind="bare" onclick={send}>{w().sendNow}</Button></p>{/if}
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#key JSON.stringify(of)}<Figures {of} onread={(results) => (stage = results && stageOf(results))} />{/key}
 

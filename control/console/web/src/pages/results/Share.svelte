@@ -9,6 +9,7 @@
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
+	import Orphaned from '../../parts/Orphaned.svelte';
 	import { common } from '../../text/common';
 	import { day, escapeControls, lastDay } from '../../text/format';
 	import { resultsWords as w } from './words';
@@ -50,7 +51,8 @@
 	{#each shares as s (s.name)}
 		<div class="made">
 			<span class="clip">{escapeControls(s.url)}</span><CopyButton text={s.url} alone />
-			<span class="second">{w().sharedBy(escapeControls(s.updated_by_name ?? ''), day(s.created_at))}{s.has_password ? ` · ${w().locked}` : ''}{s.hide_values ? ` · ${w().unpriced}` : ''}{s.ended ? ` · ${w().over}` : s.until ? ` · ${w().ends(lastDay(s.until))}` : ''}</span><Button kind="bare" onclick={() => end(s.name)}>{w().revoke}</Button>
+			<span class="second">{w().sharedBy(escapeControls(s.updated_by_name ?? ''), day(s.created_at))}{s.has_password ? ` · ${w().locked}` : ''}{s.hide_values ? ` · ${w().unpriced}` : ''}{s.ended && !s.orphaned ? ` · ${w().over}` : s.until ? ` · ${w().ends(lastDay(s.until))}` : ''}</span><Button kind="bare" onclick={() => end(s.name)}>{w().revoke}</Button>
+			{#if s.orphaned}<Orphaned kind="share" name={s.name} onadopted={list} />{/if}
 		</div>
 	{/each}
 	<Field label={w().until} type="date" bind:value={until} optional />

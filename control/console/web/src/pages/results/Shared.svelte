@@ -63,7 +63,7 @@
 			<Field label={w().password} type={shown ? 'text' : 'password'} bind:value={password} large required error={status === 429 ? errorMessage(error) : tried ? w().wrong : undefined} oninput={() => (tried = false)}><button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>{shown ? signInWords().hide : signInWords().show}</button></Field>
 			<Button kind="main" type="submit" large>{w().see}</Button>
 		</form>
-	{:else if busy}<Note>{errorMessage(busy)}</Note><Loading />{:else if error}<Empty whole title={w().gone} />{:else}<Loading />{/if}
+	{:else if busy}<Note>{errorMessage(busy)}</Note><Loading />{:else if error}<Empty whole title={w().gone}>{errorMessage(error)}</Empty>{:else}<Loading />{/if}
 </main>
 
 <style>

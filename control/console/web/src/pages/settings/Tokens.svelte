@@ -5,6 +5,7 @@
 	import { session, type Scope } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
+	import { spaces } from '../../catalog/spaces.svelte';
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
@@ -14,6 +15,7 @@
 	import { common } from '../../text/common';
 	import { day, escapeControls, listed, moment } from '../../text/format';
 	import { who } from '../../text/who';
+	import Choice from '../groups/Choice.svelte';
 	import DeleteDialog from './DeleteDialog.svelte';
 	import SettingsList from './SettingsList.svelte';
 	import { settingsWords as w } from './words';
@@ -26,6 +28,8 @@
 	/** Tokens with other scopes cannot be limited to domains. A limit that was chosen before stays in sight, and the
 	 * API refuses it. */
 	const within: Scope[] = ['links:read', 'links:write', 'clicks:read', 'sales:write', 'customers:read', 'customers:write'];
+	/** The same holds for a limit to a space. */
+	const withinSpace: Scope[] = ['links:read', 'links:write', 'clicks:read', 'sales:write'];
 
 	let tokens: Token[] | undefined = $state.raw();
 	let error: unknown = $state.raw();
@@ -37,12 +41,14 @@
 	let name = $state('');
 	let may: Scope[] = $state([]);
 	let domains: string[] = $state([]);
+	let space = $state('');
 	let life = $state('0');
 	let busy = $state(false);
 	let wrong: unknown = $state.raw();
 	let made: string | undefined = $state();
 
 	catalog.load();
+	spaces.load();
 	void read();
 
 	async function read() {
@@ -53,12 +59,13 @@
 
 	function add() {
 		[name, made, wrong, domains, adding] = ['', undefined, undefined, [], true];
+		space = '';
 		may = offered.filter((scope) => ['links:read', 'links:write'].includes(scope));
 	}
 
 	async function make() {
 		busy = true;
-		const body = { name: name.trim(), scopes: [...may], own, ...(domains.length ? { domains: [...domains] } : {}), ...(Number(life) ? { expires_in: Number(life) * 86_400 } : {}) };
+		const body = { name: name.trim(), scopes: [...may], own, ...(domains.length ? { domains: [...domains] } : {}), ...(space ? { space } : {}), ...(Number(life) ? { expires_in: Number(life) * 86_400 } : {}) };
 		const answer = await settle(api.POST('/v1/tokens', { body }));
 		busy = false;
 		made = answer.data?.token;
@@ -81,7 +88,7 @@
 	{#snippet row(token: Token)}
 		<div>
 			<strong>{escapeControls(token.name)}</strong>{#if token.id === session.me?.id}<span class="second">&ensp;{w().tokens.yours}</span>{/if}
-			<p class="second">{own ? '' : `${token.user ? w().tokens.of(who(token.user, token.user_name)) : w().tokens.service} · `}{listed((token.scopes ?? []).map((s) => w().tokens.names[s] ?? s))}{token.domains?.length ? ` · ${token.domains.join(', ')}` : ''}</p>
+			<p class="second">{own ? '' : `${token.user ? w().tokens.of(who(token.user, token.user_name)) : w().tokens.service} · `}{listed((token.scopes ?? []).map((s) => w().tokens.names[s] ?? s))}{token.domains?.length ? ` · ${token.domains.join(', ')}` : ''}{token.space ? ` · ${spaces.title(token.space)}` : ''}</p>
 		</div>
 		<span class="second">{token.expires_at ? `${w().tokens.until(day(token.expires_at))} · ` : ''}{token.last_used_at ? `${w().tokens.used} ${moment(token.last_used_at)}` : w().tokens.unused}</span>
 		<Button kind="bare" label={`${w().tokens.revoke} ${escapeControls(token.name)}`} onclick={() => (gone = token)}>{w().tokens.revoke}</Button>
@@ -103,6 +110,9 @@
 				<legend>{w().tokens.limit}</legend>
 				{#each catalog.domains as domain (domain.name)}<label><input type="checkbox" value={domain.name} bind:group={domains} />{domain.name}</label>{/each}
 			</fieldset>
+		{/if}
+		{#if space || (spaces.all.length && may.every((scope) => withinSpace.includes(scope)))}
+			<Choice label={w().tokens.space} options={[['', w().tokens.anySpace], ...spaces.options]} bind:value={space} />
 		{/if}
 		<strong>{w().tokens.ends}</strong>
 		<Segments label={w().tokens.ends} bind:value={life} options={[7, 90, 365, 0].map((n) => [String(n), w().tokens.days(n)])} />

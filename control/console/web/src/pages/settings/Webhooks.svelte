@@ -9,6 +9,8 @@
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
+	import Orphaned from '../../parts/Orphaned.svelte';
+	import { orphanWords } from '../../parts/orphanWords';
 	import Segments from '../../parts/Segments.svelte';
 	import State from '../../parts/State.svelte';
 	import { common } from '../../text/common';
@@ -41,6 +43,20 @@
 		const answer = await settle(api.GET('/v1/webhooks'));
 		hooks = answer.data?.webhooks ?? hooks;
 		error = answer.error;
+	}
+
+	function stateOf(hook: Webhook): ['paused' | 'broken' | 'live', string] {
+		const lost = hook.given_up + hook.dropped;
+		if (hook.orphaned) {
+			return ['paused', orphanWords().state];
+		}
+		if (hook.paused) {
+			return ['paused', w().webhooks.paused];
+		}
+		if (lost) {
+			return ['broken', w().webhooks.lost(lost)];
+		}
+		return ['live', hook.waiting ? w().webhooks.waiting(hook.waiting) : w().webhooks.well];
 	}
 
 	function edit(hook: Webhook | null, about: string[] = []) {
@@ -90,10 +106,11 @@
 
 <SettingsList title={w().parts.webhooks ?? ''} add={w().webhooks.add} rows={hooks} {error} none={w().webhooks.none} noneHow={w().webhooks.noneHow} key={(h: Webhook) => h.name} onadd={() => edit(null)}>
 	{#snippet row(hook: Webhook)}
-		<div><strong>{hook.name}</strong><p class="second">{w().webhooks.formats[hook.format]} · {escapeControls(hook.url)}</p><p class="second">{hook.events?.length ? hook.events.map((kind) => w().webhooks.kinds[kind] ?? kind).join(' · ') : w().webhooks.every}</p></div>
-		<State kind={hook.paused ? 'paused' : hook.given_up || hook.dropped ? 'broken' : 'live'}>
-			{hook.paused ? w().webhooks.paused : hook.given_up || hook.dropped ? w().webhooks.lost(hook.given_up + hook.dropped) : hook.waiting ? w().webhooks.waiting(hook.waiting) : w().webhooks.well}
-		</State>
+		<div><strong>{hook.name}</strong><p class="second">{w().webhooks.formats[hook.format]} · {escapeControls(hook.url)}</p><p class="second">{hook.events?.length ? hook.events.map((kind) => w().webhooks.kinds[kind] ?? kind).join(' · ') : w().webhooks.every}</p>
+			{#if hook.orphaned}<Orphaned kind="webhook" name={hook.name} onadopted={read} />{/if}
+		</div>
+		{@const [kind, text] = stateOf(hook)}
+		<State {kind}>{text}</State>
 		<Button kind="bare" onclick={() => test(hook)}>{w().webhooks.test}</Button>
 		<Button label={`${w().change} ${hook.name}`} onclick={() => edit(hook)}>{w().change}</Button>
 	{/snippet}

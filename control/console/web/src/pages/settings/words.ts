@@ -29,6 +29,7 @@ export const settingsWords = words({
 		tokens: {
 			add: 'Create a token', name: 'What is it for?', scopes: 'What can it do?', limit: 'Limit to these domains',
 			names: { 'links:read': 'See links', 'links:write': 'Create and change links', 'clicks:read': 'See clicks', 'sales:write': 'Report orders', 'customers:read': 'See customers and partners', 'customers:write': 'Manage customers and partners', 'filters:push': 'Change rules', 'platforms:write': 'Change platforms', 'fleet:read': 'See the fleet', backup: 'Back up everything', admin: 'Everything' } as Record<string, string>,
+			space: 'Limit to a space', anySpace: 'No limit',
 			ends: 'Expires after', days: (n: number) => (n ? `${n} days` : 'Never'), used: 'Last used', unused: 'not used yet', made: 'Copy the token now. It will not be shown again.', unsure: 'The server did not respond. If the token is in the list, revoke it, because it cannot be shown again. Then try again.', revoke: 'Revoke', revoked: (name: string) => `${name} revoked`,
 			revokeAsk: (name: string) => `Revoke “${name}”?`, revokeHow: 'Anyone using it will lose access immediately. This cannot be undone.', until: (day: string) => `expires on ${day}`, yours: 'used by this browser',
 			own: 'Programs acting on your behalf', none: 'No tokens yet', ownHow: 'Programs sign in with tokens. Your tokens never let them do more than you can, and stop working when you leave.', of: (name: string) => `for ${name}`, service: 'service',
@@ -84,6 +85,7 @@ export const settingsWords = words({
 		tokens: {
 			add: '新建令牌', name: '用途', scopes: '权限', limit: '只限这些域名',
 			names: { 'links:read': '查看短链', 'links:write': '新建和修改短链', 'clicks:read': '查看数据', 'sales:write': '上报订单', 'customers:read': '查看客户和推荐人', 'customers:write': '管理客户和推荐人', 'filters:push': '修改规则', 'platforms:write': '修改平台', 'fleet:read': '查看节点', backup: '备份全部数据', admin: '全部权限' } as Record<string, string>,
+			space: '限定空间', anySpace: '不限',
 			ends: '有效期', days: (n: number) => (n ? `${n} 天` : '不限'), used: '上次使用', unused: '还没用过', made: '请复制保存，只显示这一次', unsure: '没有收到答复。先看列表里有没有这个令牌：有就撤销，因为它不能再次显示。然后再试一次。', revoke: '撤销', revoked: (name: string) => `${name} 已撤销`,
 			revokeAsk: (name: string) => `撤销“${name}”？`, revokeHow: '正在使用它的人会立刻被拒绝，无法恢复。', until: (day: string) => `${day}到期`, yours: '当前使用',
 			own: '代表自己的程序', none: '还没有令牌', ownHow: '程序用令牌登录。它的权限不会超过自己的，离开后随即失效。', of: (name: string) => `${name} 的`, service: '服务',

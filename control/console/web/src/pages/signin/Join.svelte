@@ -32,7 +32,7 @@
 	let joined = $state(false);
 	const device = matchMedia('(pointer: coarse)').matches ? 'phone' : 'computer';
 
-	const place = $derived(escapeControls(invitation?.space_title || invitation?.role?.space || invitation?.role?.domain || ''));
+	const place = $derived(escapeControls([invitation?.space_title || invitation?.role?.space, invitation?.role?.domain].filter(Boolean).join(' · ')));
 	const inviter = $derived(escapeControls(invitation?.created_by_name ?? ''));
 	const wrongName = $derived(empty && !name.trim() ? w().noName : fieldError(error, 'name'));
 	const wrongPassword = $derived(empty && !password ? w().noPassword : fieldError(error, 'password'));
