@@ -131,6 +131,9 @@ func setCommand(c *command.Line, campaigns command.Objects[client.Campaign]) *co
 		if target > 0 {
 			body.Target = &target
 		}
+		if *body.Goal == "" {
+			body.Goal = nil // the API takes only the names of metrics
+		}
 		return body, client.Change{}, nil
 	}, func(a *client.Campaign) string { return "saved campaign " + a.Name })
 	flags := cmd.Flags()
