@@ -40,6 +40,8 @@ func TestBrowser(t *testing.T) {
 		{"colleagues", phone.in("zh"), colleagues},
 		{"team", desk, team},
 		{"team", phone.in("zh"), team},
+		{"space on a domain", desk, spaceOnDomain},
+		{"adopt", desk, adopt},
 		{"sign on", desk, signOn},
 		{"operate", desk.in("zh"), operate},
 		{"operate", phone, operate},

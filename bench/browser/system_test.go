@@ -31,6 +31,8 @@ type system struct {
 	Feed string `json:"feed"`
 	// Console is the address that signs a browser in, once.
 	Console string `json:"console"`
+	// token is what send authenticates with.
+	token string
 }
 
 // start runs bin/suodi dev until the test ends.
@@ -60,7 +62,7 @@ func start(t *testing.T) *system {
 			t.Logf("suodi dev: %v\n%s", err, said)
 		}
 	})
-	s := &system{t: t}
+	s := &system{t: t, token: token}
 	ready := make(chan error, 1)
 	go func() { ready <- json.NewDecoder(stdout).Decode(s) }()
 	select {
@@ -88,7 +90,7 @@ func (s *system) send(method, path, body string) []byte {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	r.Header.Set("Authorization", "Bearer "+token)
+	r.Header.Set("Authorization", "Bearer "+s.token)
 	r.Header.Set("Content-Type", "application/json")
 	resp, err := http.DefaultClient.Do(r)
 	if err != nil {
