@@ -28,3 +28,9 @@
 {#if place.space || place.domain || place.partial}
 	<p class="second soft">{w().counts(spaces.title(place.space ?? ''), place.domain ?? '', place.partial ?? false)}</p>
 {/if}
+
+<style>
+	p {
+		margin-bottom: 0.75rem;
+	}
+</style>
