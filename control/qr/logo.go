@@ -39,7 +39,7 @@ func (c *Code) fitLogo() (int, error) {
 		return 0, refuse("logo", "%d percent of the width is more than level %s can restore; use at most %d, or a higher level",
 			c.options.LogoShare, c.options.Level, (100*largest+c.side-1)/c.side)
 	case n < minLogo:
-		return 0, refuse("logo", "%d percent is too small to be seen; use at least %d", c.options.LogoShare, (100*minLogo+c.side-1)/c.side)
+		return 0, refuse("logo", "%d percent is too small to be seen; use at least %d percent", c.options.LogoShare, (100*minLogo+c.side-1)/c.side)
 	}
 	return n, nil
 }

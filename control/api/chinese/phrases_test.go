@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"io/fs"
 	"os"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -41,7 +42,7 @@ func phrases(t *testing.T, folder string) (found []string) {
 					add(n.Args[2])
 					add(n.Args[3])
 				}
-				if f, ok := n.Fun.(*ast.SelectorExpr); ok && strings.HasPrefix(folder, files) { // users see all errors of reading files
+				if f, ok := n.Fun.(*ast.SelectorExpr); ok && readsFiles(folder) { // users see all errors of reading files
 					switch f.Sel.Name {
 					case "New", "Errorf":
 						add(n.Args[0])
@@ -52,7 +53,7 @@ func phrases(t *testing.T, folder string) (found []string) {
 						add(n.Args[len(n.Args)-1])
 					}
 				}
-				if folder == rules { // people read all mistakes in rule sets
+				if isIn(folder, rules) { // people read all mistakes in rule sets
 					if f, ok := n.Fun.(*ast.SelectorExpr); ok && slices.Contains([]string{"errorf", "errorAt", "warn", "fail", "failAt"}, f.Sel.Name) && len(n.Args) > 1 {
 						for _, arg := range n.Args[:2] {
 							add(arg)
@@ -62,12 +63,16 @@ func phrases(t *testing.T, folder string) (found []string) {
 				}
 				// Users see the last arguments of these functions.
 				if name, ok := n.Fun.(*ast.Ident); ok && len(n.Args) > 1 {
-					if why, ok := n.Args[0].(*ast.SelectorExpr); ok && folder == stored {
+					if why, ok := n.Args[0].(*ast.SelectorExpr); ok && path.Base(folder) == stored {
 						found = append(found, refusal(why.Sel.Name, n.Args[1])...)
 						break
 					}
 					switch name.Name {
 					case "refuse", "refuseURL":
+						if path.Base(folder) == "qr" { // its arguments are a field, a format and values
+							add(n.Args[1])
+							break
+						}
 						add(n.Args[len(n.Args)-2])
 						add(n.Args[len(n.Args)-1])
 					case "fieldProblem":
@@ -83,13 +88,13 @@ func phrases(t *testing.T, folder string) (found []string) {
 					}
 				}
 			case *ast.KeyValueExpr:
-				if folder == rules {
+				if isIn(folder, rules) {
 					if text, isText := phrase(n.Value); isText && strings.HasPrefix(text, "write ") {
 						found = append(found, text)
 					}
 					break
 				}
-				if name, ok := n.Key.(*ast.Ident); ok && folder == stored {
+				if name, ok := n.Key.(*ast.Ident); ok && path.Base(folder) == stored {
 					found = append(found, refusal(name.Name, n.Value)...)
 				} else if ok && (name.Name == "Reason" || name.Name == "Hint" || name.Name == "detail") {
 					add(n.Value)
@@ -138,12 +143,49 @@ func phrase(e ast.Expr) (text string, isText bool) {
 	return "{}", false
 }
 
-// files is the package that reads imported files, stored the one that refuses changes, and rules compiles rule sets.
+// The names of the package that reads imported files, of the one that refuses changes, and of the compiler of rule sets.
 const (
-	files  = "../../exchange"
-	stored = "../../state"
-	rules  = "../../../wasm/rules"
+	files  = "exchange"
+	stored = "state"
+	rules  = "rules"
 )
+
+// leastMessages is how many messages the source has at least, by the name of a folder that they are in or below. If
+// fewer are found, the code has moved or makes its messages another way, and phrases has to learn that.
+var leastMessages = map[string]int{
+	"api": 320, "link": 190, "catalog": 40, files: 150, stored: 20, rules: 250, "control": 780,
+}
+
+// sourceFolders returns every folder whose messages may reach the API's clients.
+func sourceFolders(t *testing.T) []string {
+	t.Helper()
+	const top = "../../.."
+	folders := []string{path.Join(top, "wasm", rules)}
+	// The command line and its client speak English only.
+	skipped := []string{"cli", "client", "cmd", "node_modules", "testdata"}
+	err := fs.WalkDir(os.DirFS(top), "control", func(folder string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return err
+		}
+		if slices.Contains(skipped, entry.Name()) {
+			return fs.SkipDir
+		}
+		folders = append(folders, path.Join(top, folder))
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return folders
+}
+
+// isIn reports whether a folder has a name, or is below one that has, wherever that is.
+func isIn(folder, name string) bool { return slices.Contains(strings.Split(folder, "/"), name) }
+
+// readsFiles reports whether a folder reads files that people import, all of whose errors they see.
+func readsFiles(folder string) bool {
+	return isIn(folder, files) && slices.Contains([]string{files, "workbook", "charset"}, path.Base(folder))
+}
 
 // hint matches the place of a clause that may follow a mistake in a rule set.
 var hint = regexp.MustCompile(`([^ ./;])(?:; )?{}$`)
@@ -177,21 +219,25 @@ func names(t *testing.T) map[string]bool {
 func TestTranslatesAll(t *testing.T) {
 	t.Parallel()
 	names := names(t)
-	for _, folder := range []string{"../../link", "../../catalog", "../../cluster", "../../people", "../../signin", "../../kit", "../../campaign", "../../partner", "../../audience", "../../sales", "../../list", "../../blocklist", "../../bulk", "../../clicks/report", "../../clicks/details", "../../webhook", "../../mail", stored, "..", files, files + "/workbook", files + "/charset", rules} {
+	seen := map[string]int{}
+	for _, folder := range sourceFolders(t) {
 		for _, text := range phrases(t, folder) {
+			for name := range strings.SplitSeq(folder, "/") {
+				seen[name]++
+			}
 			// The text before these is a sentence of its own, or empty.
 			for _, own := range []string{"GET ", "PUT ", "; "} {
 				if rest, begins := strings.CutPrefix(text, "{}"+own); begins {
 					text = strings.TrimPrefix(own, "; ") + rest
 				}
 			}
-			if strings.HasPrefix(folder, files) && (strings.HasPrefix(text, "{}") || text == "the file {}") {
+			if text == "{}" || readsFiles(folder) && (strings.HasPrefix(text, "{}") || text == "the file {}") {
 				continue // it wraps another message
 			}
-			if folder == files+"/workbook" && !strings.HasPrefix(text, "the ") {
+			if path.Base(folder) == "workbook" && !strings.HasPrefix(text, "the ") {
 				text = "the file " + text
 			}
-			if folder == rules {
+			if isIn(folder, rules) {
 				if text = hint.ReplaceAllString(text, "$1"); slices.Contains([]string{"{}", "to: {}", "params: {}"}, text) {
 					continue // another message
 				}
@@ -199,11 +245,16 @@ func TestTranslatesAll(t *testing.T) {
 			text = strings.ReplaceAll(text, "{}", `"7"`)
 			if got, missing := chinese.Translate(text); missing {
 				t.Errorf("%s: phrases.tsv does not translate all of %q: %s", folder, text, got)
-			} else if folder == rules {
+			} else if isIn(folder, rules) {
 				continue // what to write stays as it is
 			} else if left := word.FindAllString(example.ReplaceAllString(got, ""), -1); slices.ContainsFunc(left, func(w string) bool { return !names[w] }) {
 				t.Errorf("%s: the translation of %q has English words, %q: %s", folder, text, left, got)
 			}
+		}
+	}
+	for name, least := range leastMessages {
+		if seen[name] < least {
+			t.Errorf("only %d messages were found in %s, which has at least %d", seen[name], name, least)
 		}
 	}
 }
