@@ -51,9 +51,9 @@ test: ## check in minutes that everything works: unit tests, a cluster, the cons
 test-all: ## run every test: the four tiers below, the first two at once
 	@./.ci/deps test-all
 	@./.ci/console
-	.ci/tier race
-	.ci/tier budget
-	@$(MAKE) --no-print-directory test-browser
+	.ci/stage race .ci/tier race
+	.ci/stage budget .ci/tier budget
+	@.ci/stage browser $(MAKE) --no-print-directory test-browser
 
 test-unit: ## run the tests that start nothing, in parallel, with the race detector
 	@./.ci/deps test-all
