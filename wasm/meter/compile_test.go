@@ -115,7 +115,7 @@ func TestWeight(t *testing.T) {
 	} {
 		module := filter(join([]byte{0x20, 0}, test.code, []byte{0xad})).encode()
 		_, err := meter.Admit(module, upload)
-		if refused := err != nil && strings.Contains(err.Error(), "split the function"); refused != test.refused {
+		if refused := err != nil && strings.Contains(err.Error(), "split the largest function"); refused != test.refused {
 			t.Errorf("%s: %v", test.name, err)
 		}
 		if _, err := meter.Admit(module, meter.Options{}); err != nil {

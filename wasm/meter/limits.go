@@ -2,7 +2,7 @@ package meter
 
 import "math"
 
-// UploadWeight is the Limits.Weight for new modules from users: compiling takes some 200 MB at most.
+// UploadWeight is the Limits.Weight for new modules from users: compiling takes less than 300 MB.
 const UploadWeight = 400_000
 
 // Limits bounds what a module may contain, and so the cost of admitting, compiling and
@@ -19,7 +19,7 @@ type Limits struct {
 	Nesting       int // nested control structures; 4,096
 	LoopNesting   int // nested loops; 32
 	Work          int // the compiler's work on all functions, in units of some 2 ns; 3,000,000,000 (our largest rule sets take half)
-	Weight        int // instructions of one function, where those that cost more than one unit of fuel count ten times; no limit
+	Weight        int // the compiler's memory, in units of some 500 bytes; no limit
 	Tables        int // tables; 8
 	TableElements int // elements of all tables together, also after growing; 65,536
 	Elements      int // elements in all element segments together; 65,536

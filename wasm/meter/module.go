@@ -101,6 +101,8 @@ type module struct {
 	effects      effect
 	sites        [effects]site
 	instructions int
+	weight       int // of all functions, see function.weigh
+	heaviest     int // weight of the heaviest function
 	work         int // see Limits.Work
 }
 

@@ -92,9 +92,7 @@ func (f *function) body(kind signature) plan {
 	}
 	f.m.instructions += count
 	f.account()
-	if f.weight > f.m.limits.Weight {
-		f.r.fail("too large to compile in little memory: split the function")
-	}
+	f.accountWeight()
 	// The compiler gives each value that outlives a call its own place in the frame, so
 	// long functions have large frames; an eighth of their instructions accounts for
 	// that.
@@ -125,6 +123,19 @@ func (f *function) weigh(in *instruction) {
 		f.weight += 10
 	} else {
 		f.weight++
+	}
+}
+
+// finishedShare is how many times less memory a function's machine code takes than compiling it.
+const finishedShare = 50
+
+// accountWeight adds the function to the compiler's memory: it keeps what the heaviest function needs, and
+// the machine code of all.
+func (f *function) accountWeight() {
+	f.m.weight += f.weight
+	f.m.heaviest = max(f.m.heaviest, f.weight)
+	if f.m.heaviest+f.m.weight/finishedShare > f.m.limits.Weight {
+		f.r.fail("too large to compile in little memory: split the largest function")
 	}
 }
 
