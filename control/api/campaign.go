@@ -156,6 +156,11 @@ func (s *service) checkCampaignPlace(ctx context.Context, old *state.Campaign, n
 	if named.Domain == old.GetDomain() && named.Space == old.GetSpace() {
 		return nil
 	}
+	if named.Domain != old.GetDomain() {
+		if err := checker.CheckDomain(named.Domain); err != nil {
+			return err
+		}
+	}
 	const fixed = "is outside the place of this campaign, which was fixed when it was created; create another campaign there"
 	if old.Reach.Intersect(auth.NewReach(auth.Place{Domain: named.Domain})).IsEmpty() {
 		return fieldProblem(http.StatusConflict, "domain", named.Domain, fixed)

@@ -91,12 +91,12 @@ func (s *service) checkSale(ctx context.Context, view *catalog.View, key []byte,
 	if wrong != nil {
 		return nil, wrong
 	}
-	return sale, s.permitSale(ctx, sale)
+	return sale, s.permitSale(ctx, view, sale)
 }
 
 // permitSale refuses an order that is not the caller's to report. Orders are for those who may change all links of
 // their domain, or, with a token that is limited to a space, all links of that space.
-func (s *service) permitSale(ctx context.Context, sale *feedpb.Sale) error {
+func (s *service) permitSale(ctx context.Context, view *catalog.View, sale *feedpb.Sale) error {
 	grant := callerOf(ctx).grant
 	if grant.Space == "" {
 		return grant.OfEditedDomains().Permit(sale.GetDomain())
@@ -107,8 +107,8 @@ func (s *service) permitSale(ctx context.Context, sale *feedpb.Sale) error {
 	if !grant.Changeable().Has(sale.GetDomain(), grant.Space, "") {
 		return &auth.PlaceError{Field: "space", Value: grant.Space}
 	}
-	if len(sale.GetClick()) == 0 {
-		return nil
+	if len(sale.GetClick()) == 0 { // the order is then the domain's
+		return view.NewChecker(grant).CheckDomain(sale.GetDomain())
 	}
 	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
 		space, _, err := state.SpaceOfClick(r, sale.GetClick())

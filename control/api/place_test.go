@@ -58,6 +58,20 @@ func testCampaignKeepsItsPlace(t *testing.T) {
 	n.owner.do("DELETE", "/v1/campaigns/kept", "").want(204)
 }
 
+// The page of a member who becomes an editor goes on, without their own links outside the space.
+func TestPageOfPromotedMember(t *testing.T) { onOneDay(t, testPageOfPromotedMember) }
+
+func testPageOfPromotedMember(t *testing.T) {
+	n := openAgency(t)
+	n.member.do("POST", "/v1/links", `{"slug":"moved","tags":["spring"],"url":"https://example.org/"}`).want(201)
+	n.do("PATCH", "/v1/links/go.example.com/moved", `{"space":"b"}`).want(200)
+	n.count(visit{domain: "go.example.com", slug: "moved", people: 7})
+	key := keyOf(n.member.do("POST", "/v1/shares", `{"tag":"spring"}`).want(201))
+	n.do("PATCH", "/v1/users/Ann", `{"roles":[{"role":"editor","space":"a"}]}`).want(200)
+	time.Sleep(5 * time.Second) // until the index has the link
+	n.as("").do("POST", "/v1/shares/read", `{"key":"`+key+`"}`).want(200).is(2, "results", "now", "people")
+}
+
 func TestReportsStayInTheirPlace(t *testing.T) { onOneDay(t, testReportsStayInTheirPlace) }
 
 func testReportsStayInTheirPlace(t *testing.T) {
@@ -89,6 +103,8 @@ func testNothingIsPlanted(t *testing.T) {
 	n.do("PUT", "/v1/partners/wu", `{"space":"a"}`).want(200)
 	n.editor.do("POST", "/v1/links", `{"slug":"own",`+url+`}`).want(201)
 	shop := n.as(n.tokenWith(`{"name":"shop","domains":["a.example"]}`))
+	inSpace := n.as(n.tokenWith(`{"name":"in a space","scopes":["sales:write"],"space":"a"}`))
+	n.member.do("PUT", "/v1/campaigns/own", `{}`).want(200)
 	for _, test := range []struct {
 		by                       *node
 		method, path, body, says string
@@ -102,6 +118,8 @@ func testNothingIsPlanted(t *testing.T) {
 		{n.member, "PUT", "/v1/campaigns/planted", `{"space":"b"}`, "space b"},
 		{n.member, "POST", "/v1/links", `{"domain":"b.example",` + url + `}`, "owner of its own"},
 		{n.member, "PUT", "/v1/campaigns/planted", `{"domain":"b.example"}`, "owner of its own"},
+		{n.member, "PUT", "/v1/campaigns/own", `{"domain":"b.example"}`, "owner of its own"},
+		{inSpace, "POST", "/v1/conversions", `{"domain":"b.example","order":"1"}`, "owner of its own"},
 		{n.owner, "POST", "/v1/invitations", `{"role":"member","space":"a","domain":"b.example"}`, "owner of its own"},
 		{n.member, "POST", "/v1/links", `{"tags":["partner:li"],` + url + `}`, "partner:li"},
 		{n.member, "PATCH", "/v1/links/go.example.com/ours", `{"tags":["partner:li"]}`, "partner:li"},
@@ -138,6 +156,8 @@ func testOthersAreNotShown(t *testing.T) {
 	n.owner.do("PATCH", "/v1/users/Bea", `{"roles":[{"role":"viewer","space":"a"}]}`).problem(404)
 	n.do("PUT", "/v1/templates/for-all", `{"fields":{"tags":["x"]}}`).want(200)
 	n.do("PUT", "/v1/templates/for-b", `{"fields":{"space":"b"}}`).want(200)
+	n.do("PUT", "/v1/templates/on-b", `{"fields":{"domain":"b.example"}}`).want(200)
+	n.owner.do("POST", "/v1/invitations", `{"role":"creator","space":"a","template":"for-b"}`).problem(422, "is not a template")
 	n.member.do("GET", "/v1/templates", "").want(200).is("for-all", "templates", 0, "name").is(nil, "templates", 1)
 	n.member.do("GET", "/v1/templates/for-b", "").problem(404)
 	n.member.do("POST", "/v1/links", `{"template":"for-b","space":"a","url":"https://example.org/"}`).problem(422, "template")

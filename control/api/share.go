@@ -154,7 +154,7 @@ type judgedShare struct {
 func (p *judgedShare) managedBy(c caller) bool {
 	made := p.GetUpdatedBy() == c.id || slices.Contains(state.OwnIDs(c.user), p.GetUpdatedBy())
 	changeable := c.grant.Changeable()
-	return made || changeable == nil || p.Orphaned && !p.Links.IsEmpty() && changeable.Covers(p.Links)
+	return made || changeable == nil || p.Orphaned && !p.Needed.IsEmpty() && changeable.Covers(p.Needed)
 }
 
 func (s *service) findShare(r raftstore.Reader, name string) (*judgedShare, error) {

@@ -3,9 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
-	"slices"
 
-	"suodi/control/auth"
 	"suodi/control/catalog"
 	"suodi/control/feed/feedpb"
 	"suodi/control/link"
@@ -36,7 +34,7 @@ func (s *service) spaces(to *operations) {
 	register(to, operation("list-spaces", http.MethodGet, "/v1/spaces", "List the spaces", "spaces"), s.listSpaces)
 	get := getOne(s, "space", state.GetSpace, showSpace)
 	register(to, operation("get-space", http.MethodGet, "/v1/spaces/{name}", "Show a space", "spaces"), func(ctx context.Context, in *NamePath) (*output[spaceBody], error) {
-		if !seesSpace(callerOf(ctx).grant, in.Name) {
+		if !callerOf(ctx).grant.SeesSpace(in.Name) {
 			return nil, problem(http.StatusNotFound, "there is no space "+in.Name)
 		}
 		return get(ctx, in)
@@ -56,17 +54,10 @@ func showSpace(view *catalog.View, s *state.Space) (spaceBody, error) {
 	return spaceBody{s.GetName(), s.GetTitle(), changed(view.Actors, s, s.Revision)}, nil
 }
 
-// seesSpace reports whether somebody may know of a space: its members, those who make links there, and
-// those who see all links of all domains.
-func seesSpace(grant auth.Grant, name string) bool {
-	inSpace := func(place auth.Place) bool { return place.Space == name }
-	return !grant.Limited() || slices.ContainsFunc(grant.See.All(), inSpace) || slices.ContainsFunc(grant.Make.All(), inSpace)
-}
-
 func (s *service) listSpaces(ctx context.Context, in *ObjectPage) (*listSpacesOutput, error) {
 	grant := callerOf(ctx).grant
 	return listPage(s, func(r raftstore.Reader, after string, limit int) ([]state.Space, error) {
-		return state.SpacesFrom(r, after, limit, func(name string) bool { return seesSpace(grant, name) })
+		return state.SpacesFrom(r, after, limit, func(name string) bool { return grant.SeesSpace(name) })
 	}, showSpace, func(out *listSpacesOutput) (*[]spaceBody, *string) { return &out.Body.Spaces, &out.Body.NextCursor })(ctx, in)
 }
 

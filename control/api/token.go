@@ -139,7 +139,7 @@ func checkTokenSpace(d *catalog.Checker, t *statepb.Token) error {
 	if space == "" {
 		return nil
 	}
-	if d.ShowSpace(space) == "" || !seesSpace(d.Grant, space) {
+	if d.ShowSpace(space) == "" || !d.Grant.SeesSpace(space) {
 		return fieldProblem(http.StatusUnprocessableEntity, "space", space, "is not a space; GET /v1/spaces lists them")
 	}
 	if err := state.GrantOf(t).CheckSpace(); err != nil {

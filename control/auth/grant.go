@@ -116,6 +116,13 @@ func (g Grant) Within(links *Reach) Grant {
 	return g
 }
 
+// SeesSpace reports whether the grant allows to know of a space: it is for its members, for those who make links there,
+// and for those who see all links of all domains.
+func (g Grant) SeesSpace(name string) bool {
+	inSpace := func(place Place) bool { return place.Space == name }
+	return !g.Limited() || slices.ContainsFunc(g.See.All(), inSpace) || slices.ContainsFunc(g.Make.All(), inSpace)
+}
+
 // InSpace reports whether the grant allows to put things into a space on a domain; without a domain, on any one.
 // Being allowed to change all links of the domain is not enough, since the space's members would get these things.
 func (g Grant) InSpace(space, domain string) bool {

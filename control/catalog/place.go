@@ -105,8 +105,13 @@ func (c *Checker) CheckCampaignPlace(named auth.Place) error {
 	if named.Space != "" && !c.Grant.InSpace(named.Space, named.Domain) {
 		return &auth.PlaceError{Field: "space", Value: named.Space}
 	}
-	if c.isClosed(named.Domain) {
-		return &auth.PlaceError{Field: "domain", Value: named.Domain}
+	return c.CheckDomain(named.Domain)
+}
+
+// CheckDomain refuses to put something on a domain that belongs to others.
+func (c *Checker) CheckDomain(domain string) error {
+	if c.isClosed(domain) {
+		return &auth.PlaceError{Field: "domain", Value: domain}
 	}
 	return nil
 }
@@ -129,8 +134,11 @@ func (c *Checker) checkRole(r raftstore.Reader, role *statepb.Role) error {
 	if err := c.CheckSpace(auth.Place{Domain: role.GetDomain(), Space: role.GetSpace()}); err != nil {
 		return err
 	}
-	if c.isClosed(role.GetDomain()) {
-		return &auth.PlaceError{Field: "domain", Value: role.GetDomain()}
+	if err := c.CheckDomain(role.GetDomain()); err != nil {
+		return err
+	}
+	if err := c.checkRoleTemplate(r, role.GetTemplate()); err != nil {
+		return err
 	}
 	tags, err := state.PrescribedTags(r, role)
 	if err != nil {
@@ -142,4 +150,29 @@ func (c *Checker) checkRole(r raftstore.Reader, role *statepb.Role) error {
 		}
 	}
 	return nil
+}
+
+// checkRoleTemplate refuses to prescribe a template of another place, which the role's holder could then read.
+func (c *Checker) checkRoleTemplate(r raftstore.Reader, name string) error {
+	if name == "" {
+		return nil
+	}
+	template, err := state.GetTemplate(r, name)
+	if err == nil && (template == nil || !c.SeesTemplate(template)) {
+		return link.Refuse("template", name, "is not a template", "GET /v1/templates lists them")
+	}
+	return err
+}
+
+// SeesTemplate reports whether the grant allows to know of a link template. One that puts links into a space or on a
+// domain belongs to that place; others are for everybody.
+func (c *Checker) SeesTemplate(template *state.Template) bool {
+	if !c.Grant.Limited() {
+		return true
+	}
+	place, err := template.Place()
+	if err != nil || place.Space != "" && !c.Grant.SeesSpace(place.Space) {
+		return false
+	}
+	return place.Domain == "" || c.SeesDomain(c.canonical(link.Domain(place.Domain)))
 }

@@ -124,7 +124,14 @@ func authorsPlace(r raftstore.Reader, c *statepb.Campaign) (*auth.Reach, error) 
 	if err != nil {
 		return nil, err
 	}
-	if !maker.InSpace(named.Space, named.Domain) && !maker.Visible().HasSpace(named.Space) {
+	if named.Space != "" && !maker.InSpace(named.Space, named.Domain) && !maker.Visible().HasSpace(named.Space) {
+		user, err := GetUser(r, c.GetCreatedBy())
+		if err != nil {
+			return nil, err
+		}
+		if user != nil && user.GetUpdatedAt() > c.GetUpdatedAt() {
+			return auth.NewReach(named), nil // they may have had a role there, and the campaign must not move with them
+		}
 		named.Space = ""
 	}
 	for _, reach := range []*auth.Reach{maker.PlaceFor(named), maker.Visible().Intersect(auth.NewReach(named))} {

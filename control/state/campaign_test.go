@@ -3,6 +3,7 @@ package state_test
 import (
 	"bytes"
 	"testing"
+	"time"
 
 	"suodi/control/auth"
 	"suodi/control/feed"
@@ -13,7 +14,7 @@ import (
 // Campaigns from before places get their author's place, both before and after the version is raised. It is fixed then.
 func TestUpgradePlacesCampaigns(t *testing.T) {
 	t.Parallel()
-	const member, editor = "u00000000000a", "u00000000000b"
+	const member, editor, mover = "u00000000000a", "u00000000000b", "u00000000000c"
 	c := seeded(t)
 	c.done(raise(state.PlacesVersion-1), putSpace("a"), putSpace("b"), tokenOf("admin", &statepb.Token{}))
 	c.done(putUser(member, "Ann", &statepb.Role{Role: "member", Space: "a"}), putUser(editor, "Al", &statepb.Role{Role: "editor", Domain: "go.example.com"}))
@@ -25,6 +26,7 @@ func TestUpgradePlacesCampaigns(t *testing.T) {
 	}{
 		{member, member, &statepb.Campaign{Name: "tagged", Tag: "spring"}, auth.Place{Space: "a"}, false},
 		{member, member, &statepb.Campaign{Name: "planted", Space: "b"}, auth.Place{Space: "a"}, false},
+		{mover, mover, &statepb.Campaign{Name: "left-behind", Space: "a"}, auth.Place{Space: "a"}, true},
 		{editor, editor, &statepb.Campaign{Name: "domain", Domain: "go.example.com", Space: "b"}, auth.Place{Domain: "go.example.com"}, false},
 		{"admin", member, &statepb.Campaign{Name: "for-a", Space: "a"}, auth.Place{Space: "a"}, false},
 		{"admin", member, &statepb.Campaign{Name: "widened"}, auth.Place{}, true},
@@ -36,6 +38,8 @@ func TestUpgradePlacesCampaigns(t *testing.T) {
 			c.apply(&statepb.Command{Actor: actor, Operations: []*statepb.Operation{put}})
 		}
 	}
+	c.now = c.now.Add(time.Hour)
+	c.done(putUser(mover, "Mo", &statepb.Role{Role: "member", Space: "b"}))
 	compare := func(when string, withPauses bool) {
 		for _, test := range tests {
 			got, err := state.GetCampaign(c.memory, test.campaign.GetName())

@@ -53,13 +53,20 @@ func NewMandates(r raftstore.Reader, now time.Time) *Mandates {
 // Holds is the one rule for all that acts later: it may act only while whoever made it and whoever last changed it
 // could each do the same now, with the token that they used then.
 func (m *Mandates) Holds(mandate Mandate) (bool, error) {
+	_, holds, err := m.judge(mandate)
+	return holds, err
+}
+
+// judge is Holds that also returns the links that all authors see.
+func (m *Mandates) judge(mandate Mandate) (visible *auth.Reach, holds bool, err error) {
 	for _, author := range mandate.authors {
 		grant, present, err := m.grantOf(author, mandate.inherited)
 		if err != nil || !present || !mandate.needs(grant) {
-			return false, err
+			return &auth.Reach{}, false, err
 		}
+		visible = visible.Intersect(grant.Visible())
 	}
-	return true, nil
+	return visible, true, nil
 }
 
 // CanAdopt reports whether a mandate would hold if a holder were its only author.

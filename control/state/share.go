@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"strings"
 
 	"suodi/control/auth"
@@ -79,6 +80,8 @@ func (s *Share) limit() *auth.Reach {
 type PageStanding struct {
 	// Links are those whose figures it may show.
 	Links *auth.Reach
+	// Needed are those of them that its authors must see.
+	Needed *auth.Reach
 	// Campaign is the one whose results it shows; nil: it shows something else.
 	Campaign *Campaign
 	// Mandate is the page's own. That of its campaign must hold as well.
@@ -98,15 +101,30 @@ func (m *Mandates) StandingOf(s *Share) (PageStanding, error) {
 	if err != nil {
 		return standing, err
 	}
+	needed := withoutMakers(shown)
+	standing.Needed = needed
 	standing.Mandate = lastingMandate(authorsOf(s.SharedPage, s.GetAuthorship()), func(grant auth.Grant) bool {
-		return grant.Has(auth.ClicksRead) && grant.Visible().Covers(shown)
+		return grant.Has(auth.ClicksRead) && grant.Visible().Covers(needed)
 	})
-	holds, err := m.Holds(standing.Mandate)
+	visible, holds, err := m.judge(standing.Mandate)
 	if holds && standing.Campaign != nil {
 		holds, err = m.Holds(standing.Campaign.Mandate())
 	}
 	standing.Orphaned = !holds
+	if holds && !visible.Covers(shown) {
+		standing.Links = standing.Links.Intersect(visible)
+	}
 	return standing, err
+}
+
+// withoutMakers leaves out the links that are in a set only because of who made them, unless it has no others. Members
+// of a space also see their own links elsewhere, and their pages should not pause when they become its editors.
+func withoutMakers(links *auth.Reach) *auth.Reach {
+	whole := slices.DeleteFunc(slices.Clone(links.All()), func(place auth.Place) bool { return place.Maker != "" })
+	if len(whole) == 0 {
+		return links
+	}
+	return auth.NewReach(whole...)
 }
 
 // subjectOf returns what is known of a page without its authors, and the narrowest set that has all links it shows.
