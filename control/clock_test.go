@@ -77,8 +77,8 @@ func followOnce(ctx context.Context, from feedpb.FeedClient, edge string, messag
 	}
 }
 
-// While no two clocks agree, every node sends the leader's time to edges instead of its own, and a new
-// leader's after a change.
+// While no two clocks agree, every node sends the same clock's time to edges instead of its own, and the
+// node with that clock leads.
 func TestClusterTime(t *testing.T) {
 	c := &testCluster{t: t, dir: t.TempDir(), token: clusterToken}
 	c.ahead = []time.Duration{time.Hour, -time.Hour, 24 * time.Hour}
@@ -155,6 +155,32 @@ func TestClusterLoneWrongClock(t *testing.T) {
 	c.start(0)
 	c.complete(3)
 	awaitHeartbeats()
+}
+
+// A node that starts with a wrong clock while a voter is down takes the time from the node that has kept it. The
+// clock is behind, so that choosing the earliest would not do.
+func TestClusterStartWithWrongClock(t *testing.T) {
+	c := newCluster(t, 3, false)
+	c.ask(1, "POST", "/v1/cluster/leader", `{"node":"n2"}`, http.StatusOK)
+	c.ask(1, "POST", "/v1/links", `{"url":"https://example.org/"}`, http.StatusCreated) // n2 knows the time
+	c.stop(2)
+	c.stop(0)
+	await.Until(t, "the last node gives up leadership", func() bool {
+		_, text, _ := c.try(1, "GET", "/v1/cluster", "")
+		return !strings.Contains(text, `"leader":"n2"`)
+	})
+	c.configs[0].Now = func() time.Time { return time.Now().Add(-2 * time.Hour) }
+	c.start(0)
+	var heartbeats atomic.Int64
+	c.checkHeartbeats(c.follow(0, "edge-of-n1"), &heartbeats)
+	await.Until(t, "the node sends heartbeats", func() bool { return heartbeats.Load() > 0 })
+	await.Until(t, "the node names its own clock", func() bool {
+		_, text, _ := c.try(0, "GET", "/v1/cluster", "")
+		if strings.Contains(text, "clock of node n2") {
+			t.Fatalf("the right clock is blamed: %s", text)
+		}
+		return strings.Contains(text, "the clock of node n1 is 2h0m0s behind")
+	})
 }
 
 // checkHeartbeats counts the heartbeats among the messages for an edge, and checks their time, until the test ends.

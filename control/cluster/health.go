@@ -32,6 +32,7 @@ type MemberHealth struct {
 	Status  *peerpb.StatusResponse // nil: no answer
 	Err     error                  // why Status is nil
 	clock   *clockReading          // nil: no answer, or one too slow to tell the time by
+	learned *clockReading          // the cluster's time as another node has it; nil: it does not say
 	leader  string                 // the leader known to the node that asked
 	applied uint64                 // the last index applied on the node that asked
 }
@@ -70,8 +71,15 @@ func (n *Node) Health(ctx context.Context) []MemberHealth {
 				st, err = nil, errOtherNode
 			}
 			list[i].Status, list[i].Err = st, err
-			if st.GetTime() != 0 && time.Since(asked) <= statusTimeout {
-				list[i].clock = newClockReading(time.Unix(0, st.GetTime()), asked, time.Now())
+			answered := time.Now()
+			if answered.Sub(asked) > statusTimeout {
+				return
+			}
+			if st.GetTime() != 0 {
+				list[i].clock = newClockReading(time.Unix(0, st.GetTime()), asked, answered)
+			}
+			if st.GetClusterTime() != 0 {
+				list[i].learned = newClockReading(time.Unix(0, st.GetClusterTime()), asked, answered)
 			}
 		})
 	}
@@ -106,6 +114,9 @@ func (n *Node) status() *peerpb.StatusResponse {
 		NodeId: st.NodeID, Version: n.config.Version, State: st.State, Term: st.Term, Applied: st.Applied,
 		LeaderId: st.Leader.ID, Contact: -1, Api: n.apiURL, Feed: n.feedAddress(), Epoch: st.Epoch,
 		CatchingUp: !n.clock.isFresh(), Edges: uint32(len(n.feed.Edges())), LastLog: st.LastLog, LatestVersion: n.config.LatestVersion, UpgradedAt: n.upgrade.since(), Time: n.config.Now().UnixNano(), BacksUp: n.config.BacksUp,
+	}
+	if setting := n.clock.setting.Load(); setting != nil {
+		answer.ClusterTime = new(setting.reading.at(time.Now()).UnixNano())
 	}
 	if !st.Contact.IsZero() {
 		answer.Contact = int64(time.Since(st.Contact))

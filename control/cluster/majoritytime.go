@@ -54,9 +54,30 @@ func chooseClock(clocks []*clockReading, voters int, current *clockReading) *clo
 		}
 	}
 	if len(clocks) > voters/2 {
-		return clocks[0] // nothing tells which is right
+		return earliest(clocks) // Nothing tells which is right, and this one opens no link early.
 	}
 	return nil
+}
+
+// earliest returns the clock that is furthest behind; nil if there is none.
+func earliest(clocks []*clockReading) (first *clockReading) {
+	for _, clock := range clocks {
+		if first == nil || clock.aheadOf(first) < 0 {
+			first = clock
+		}
+	}
+	return first
+}
+
+// learnedTime returns the cluster's time as other members have it; nil if none does.
+func learnedTime(members []MemberHealth) *clockReading {
+	var times []*clockReading
+	for _, h := range members {
+		if h.learned != nil {
+			times = append(times, h.learned)
+		}
+	}
+	return earliest(times)
 }
 
 // voterClocks returns the clocks of the voters that answered, that of the node self first.
@@ -76,7 +97,11 @@ func voterClocks(members []MemberHealth, self string) (clocks []*clockReading) {
 // followVoters sets the cluster's time from the voters' clocks. A leader whose own clock is wrong then hands over.
 func (c *clock) followVoters(ctx context.Context) {
 	members := c.Health(ctx)
-	chosen := chooseClock(voterClocks(members, c.id), countVoters(members).all, c.current())
+	current := c.current()
+	if current == nil { // This node has just started, perhaps with a wrong clock.
+		current = learnedTime(members)
+	}
+	chosen := chooseClock(voterClocks(members, c.id), countVoters(members).all, current)
 	if chosen == nil {
 		return
 	}

@@ -34,7 +34,9 @@ func TestChooseClock(t *testing.T) {
 		{"a follower jumps while a voter is down", clocks{0, wrong}, 3, right, 0},
 		{"the leader jumps while nobody answers", clocks{wrong}, 3, right, none},
 		{"a node starts alone", clocks{wrong}, 3, nil, none},
-		{"nothing tells which is right", clocks{wrong, 0}, 3, nil, 0},
+		{"nobody knows the time, and the leader is ahead", clocks{wrong, 0}, 3, nil, 1},
+		{"nobody knows the time, and a follower is ahead", clocks{0, wrong}, 3, nil, 0},
+		{"no clock has kept the time", clocks{2 * wrong, wrong}, 3, right, 1},
 		{"the only voter", clocks{wrong}, 1, right, 0},
 	} {
 		if got := cluster.ChooseClock(test.clocks, test.voters, test.current); got != test.want {

@@ -1002,12 +1002,13 @@ type StatusResponse struct {
 	Epoch          uint32                 `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Edges          uint32                 `protobuf:"varint,11,opt,name=edges,proto3" json:"edges,omitempty"` // number of connected edges
 	LastLog        uint64                 `protobuf:"varint,12,opt,name=last_log,json=lastLog,proto3" json:"last_log,omitempty"`
-	Error          string                 `protobuf:"bytes,13,opt,name=error,proto3" json:"error,omitempty"`                                       // why the node does not work
-	LatestVersion  uint32                 `protobuf:"varint,14,opt,name=latest_version,json=latestVersion,proto3" json:"latest_version,omitempty"` // the newest cluster version that its program knows; absent: 1
-	UpgradedAt     int64                  `protobuf:"varint,15,opt,name=upgraded_at,json=upgradedAt,proto3" json:"upgraded_at,omitempty"`          // when it first ran this version, seconds since 1970-01-01 UTC
-	DiskFull       bool                   `protobuf:"varint,16,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`                // it has no disk space for changes
-	Time           int64                  `protobuf:"varint,17,opt,name=time,proto3" json:"time,omitempty"`                                        // its own clock, nanoseconds since 1970-01-01 UTC
-	BacksUp        bool                   `protobuf:"varint,500,opt,name=backs_up,json=backsUp,proto3" json:"backs_up,omitempty"`                  // it is set up to make the cluster's backups
+	Error          string                 `protobuf:"bytes,13,opt,name=error,proto3" json:"error,omitempty"`                                        // why the node does not work
+	LatestVersion  uint32                 `protobuf:"varint,14,opt,name=latest_version,json=latestVersion,proto3" json:"latest_version,omitempty"`  // the newest cluster version that its program knows; absent: 1
+	UpgradedAt     int64                  `protobuf:"varint,15,opt,name=upgraded_at,json=upgradedAt,proto3" json:"upgraded_at,omitempty"`           // when it first ran this version, seconds since 1970-01-01 UTC
+	DiskFull       bool                   `protobuf:"varint,16,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`                 // it has no disk space for changes
+	Time           int64                  `protobuf:"varint,17,opt,name=time,proto3" json:"time,omitempty"`                                         // its own clock, nanoseconds since 1970-01-01 UTC
+	ClusterTime    *int64                 `protobuf:"varint,840,opt,name=cluster_time,json=clusterTime,proto3,oneof" json:"cluster_time,omitempty"` // in the same unit; absent: it has not learned the cluster's time, or is an older node
+	BacksUp        bool                   `protobuf:"varint,500,opt,name=backs_up,json=backsUp,proto3" json:"backs_up,omitempty"`                   // it is set up to make the cluster's backups
 	BackupProblems []string               `protobuf:"bytes,501,rep,name=backup_problems,json=backupProblems,proto3" json:"backup_problems,omitempty"`
 	CatchingUp     bool                   `protobuf:"varint,210,opt,name=catching_up,json=catchingUp,proto3" json:"catching_up,omitempty"`          // it cannot answer with the newest state yet; older nodes never say so
 	Unreachable    []string               `protobuf:"bytes,825,rep,name=unreachable,proto3" json:"unreachable,omitempty"`                           // ids of the members that have not answered it for some seconds
@@ -1165,6 +1166,13 @@ func (x *StatusResponse) GetDiskFull() bool {
 func (x *StatusResponse) GetTime() int64 {
 	if x != nil {
 		return x.Time
+	}
+	return 0
+}
+
+func (x *StatusResponse) GetClusterTime() int64 {
+	if x != nil && x.ClusterTime != nil {
+		return *x.ClusterTime
 	}
 	return 0
 }
@@ -1573,7 +1581,7 @@ const file_peer_peerpb_peer_proto_rawDesc = "" +
 	"\x06voters\x18\x03 \x01(\rH\x00R\x06votersB\b\n" +
 	"\x06change\"\x10\n" +
 	"\x0eChangeResponse\"\x0f\n" +
-	"\rStatusRequest\"\xe8\x05\n" +
+	"\rStatusRequest\"\xa2\x06\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x14\n" +
@@ -1593,7 +1601,8 @@ const file_peer_peerpb_peer_proto_rawDesc = "" +
 	"\vupgraded_at\x18\x0f \x01(\x03R\n" +
 	"upgradedAt\x12\x1b\n" +
 	"\tdisk_full\x18\x10 \x01(\bR\bdiskFull\x12\x12\n" +
-	"\x04time\x18\x11 \x01(\x03R\x04time\x12\x1a\n" +
+	"\x04time\x18\x11 \x01(\x03R\x04time\x12'\n" +
+	"\fcluster_time\x18\xc8\x06 \x01(\x03H\x00R\vclusterTime\x88\x01\x01\x12\x1a\n" +
 	"\bbacks_up\x18\xf4\x03 \x01(\bR\abacksUp\x12(\n" +
 	"\x0fbackup_problems\x18\xf5\x03 \x03(\tR\x0ebackupProblems\x12 \n" +
 	"\vcatching_up\x18\xd2\x01 \x01(\bR\n" +
@@ -1604,7 +1613,8 @@ const file_peer_peerpb_peer_proto_rawDesc = "" +
 	"\vcommit_time\x18\xbc\x06 \x01(\x03R\n" +
 	"commitTime\x12&\n" +
 	"\x0ewaiting_events\x18\xbd\x06 \x01(\x04R\rwaitingEvents\x12\x1c\n" +
-	"\tbacked_up\x18\xbe\x06 \x01(\x03R\bbackedUp\"\x0e\n" +
+	"\tbacked_up\x18\xbe\x06 \x01(\x03R\bbackedUpB\x0f\n" +
+	"\r_cluster_time\"\x0e\n" +
 	"\fEdgesRequest\":\n" +
 	"\rEdgesResponse\x12\x14\n" +
 	"\x05edges\x18\x01 \x03(\fR\x05edges\x12\x13\n" +
@@ -1728,6 +1738,7 @@ func file_peer_peerpb_peer_proto_init() {
 		(*ChangeRequest_Lead)(nil),
 		(*ChangeRequest_Voters)(nil),
 	}
+	file_peer_peerpb_peer_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
