@@ -20,7 +20,7 @@ type applicantBody struct {
 	Name      string    `json:"name" doc:"What they call themselves there; anybody can choose any name."`
 	Address   string    `json:"address,omitempty" doc:"Their e-mail address there."`
 	Confirmed bool      `json:"address_confirmed" doc:"Whether the provider confirms that the address is theirs."`
-	User      string    `json:"user,omitempty" doc:"Id of the user who has this address and another account at the provider. If approved, they become that user, in place of the other account. Absent: they become a new user."`
+	User      string    `json:"user,omitempty" doc:"Id of the user who has this address. If approved, they become that user, in place of any other account at the provider. Absent: they become a new user."`
 	UserName  string    `json:"user_name,omitempty" doc:"Name of that user."`
 	CreatedAt time.Time `json:"created_at" doc:"When they first signed in."`
 }
@@ -138,6 +138,7 @@ func (s *service) noteApplicant(ctx context.Context, waits *waitsError) error {
 	if err := s.limitGuest(c); err != nil {
 		return err
 	}
+	waits.applicant.Name = state.ApplicantName(waits.applicant)
 	op := &statepb.Operation{
 		Operation: &statepb.Operation_PutApplicant{PutApplicant: &statepb.PutApplicant{Applicant: waits.applicant}},
 	}

@@ -109,6 +109,58 @@ func TestSecondSubject(t *testing.T) {
 	n.do("GET", "/v1/applicants", "").is(nil, "applicants", 0)
 }
 
+// At a provider that the public shares, an address leads to a user only if the provider knows who has it today.
+func TestJoinAtPublicProvider(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.do("PUT", "/v1/users/olga@example.com", `{"roles":[{"role":"owner"}]}`).want(200)
+	n.do("PUT", "/v1/users/li@example.com", `{"roles":[{"role":"editor"}]}`).want(200)
+	n.setProvider("https://gitlab.com", `"trust_addresses":true`).want(200)
+	n.signOn(signin.Person{Subject: "1", Address: "olga@example.com"}, "does not confirm")
+
+	n.setProvider("https://accounts.google.com", `"trust_addresses":true`).want(200)
+	personal := verified("2", "olga@example.com")
+	n.signOn(personal, "an owner has to approve")
+	n.do("GET", "/v1/applicants", "").is("olga", "applicants", 0, "user_name")
+	n.do("POST", n.firstApplicant()+"/approve", "").want(200).is("olga", "name")
+	n.signOn(personal, "olga")
+
+	managed := verified("3", "li@example.com")
+	managed.Managed = true
+	n.signOn(managed, "li")
+}
+
+// An id approves what the list showed, whatever the applicant has done since.
+func TestApprovalOfWhatWasListed(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.setProvider("https://gitlab.com", `"roles":[{"role":"viewer"}]`).want(200)
+	n.do("PUT", "/v1/users/olga@example.com", `{"roles":[{"role":"owner"}]}`).want(200)
+	olga := verified("1", "olga@example.com")
+	n.signOn(olga, "olga")
+	n.signOn(verified("2", "max@example.org"), "an owner has to approve")
+	listed := n.firstApplicant()
+	n.signOn(verified("2", "olga@example.com"), "another account")
+	n.do("GET", "/v1/applicants", "").is("olga", "applicants", 0, "user_name").is(nil, "applicants", 1)
+	n.do("POST", listed+"/approve", "").problem(404)
+	n.signOn(olga, "olga")
+}
+
+// A user's sessions end when an approved account replaces another, and only then.
+func TestReplacedAccountIsSignedOut(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	anna := n.invite("Anna", `"role":"editor"`)
+	n.do("PATCH", "/v1/users/anna", `{"address":"anna@example.com"}`).want(200)
+	n.setProvider("https://accounts.google.com", `"title":"Google"`).want(200)
+	n.signOn(verified("1", "anna@example.com"), "an owner has to approve")
+	n.do("POST", n.firstApplicant()+"/approve", "").want(200)
+	anna.do("GET", "/v1/me", "").want(200)
+	n.signOn(verified("2", "anna@example.com"), "another account")
+	n.do("POST", n.firstApplicant()+"/approve", "").want(200)
+	anna.do("GET", "/v1/me", "").problem(401)
+}
+
 // If a provider leaves out the groups because there are too many, roles stay as they are.
 func TestTooManyGroups(t *testing.T) {
 	t.Parallel()

@@ -39,7 +39,7 @@ func (s *service) letIn(ctx context.Context, p *state.Provider, who *signin.Pers
 			if len(p.GetRoles()) > 0 && !keepsRoles {
 				u.Roles, err = rolesOf(r, p, groupsOf(p, who), u.GetRoles())
 			}
-			if !slices.ContainsFunc(u.GetIdentities(), func(i *statepb.Identity) bool { return proto.Equal(i, account) }) {
+			if !state.HasAccount(u.User, account) {
 				u.Identities = append(u.Identities, account)
 			}
 			if !proto.Equal(before, u.User) {
@@ -108,7 +108,7 @@ func findProvided(r raftstore.Reader, p *state.Provider, who *signin.Person, acc
 		}
 	}
 	if u != nil {
-		return u, checkSameAddress(r, p, u, applicant, title)
+		return u, checkSameAddress(r, p, who, u, applicant, title)
 	}
 	if len(p.GetRoles()) == 0 {
 		return nil, problem(http.StatusForbidden, "no user here has the e-mail address that you use at "+title+"; ask an owner to invite you")
@@ -126,15 +126,17 @@ func findProvided(r raftstore.Reader, p *state.Provider, who *signin.Person, acc
 func applicantOf(p *state.Provider, who *signin.Person, account *statepb.Identity) *statepb.Applicant {
 	address, _ := people.Address(who.Address) // without a valid one, they have none
 	return &statepb.Applicant{
-		Name: state.ApplicantName(account), Provider: p.GetName(), Account: account, Person: nameFrom(who.Name, who.Address),
-		Address: address, AddressConfirmed: address != "" && who.OwnsAddress(p.GetTrusted()),
+		Provider: p.GetName(), Account: account, Person: nameFrom(who.Name, who.Address),
+		Address: address, AddressConfirmed: address != "" && who.OwnsAddressAt(p.GetIssuer(), p.GetTrusted()),
 	}
 }
 
 // checkSameAddress refuses to take somebody for the user who has their address unless that is certain. It never is
 // if the user has another account at the same issuer: addresses can be edited there, and are given out again. A
 // proxy knows people by nothing but their addresses.
-func checkSameAddress(r raftstore.Reader, p *state.Provider, u *state.User, applicant *statepb.Applicant, title string) error {
+func checkSameAddress(
+	r raftstore.Reader, p *state.Provider, who *signin.Person, u *state.User, applicant *statepb.Applicant, title string,
+) error {
 	if !applicant.GetAddressConfirmed() {
 		return problem(http.StatusForbidden, "there is already an account with the address "+applicant.GetAddress()+" here, and "+title+" does not confirm that it is yours; confirm it there, or sign in as before")
 	}
@@ -144,6 +146,10 @@ func checkSameAddress(r raftstore.Reader, p *state.Provider, u *state.User, appl
 	if p.GetIssuer() != "" && slices.ContainsFunc(u.GetIdentities(), sameProvider(applicant.GetAccount())) {
 		applicant.User = u.GetId()
 		return &waitsError{applicant, problem(http.StatusForbidden, "the user with your address signs in with another account at "+title+"; use that one, or ask an owner to approve this one")}
+	}
+	if who.MayHaveLostAddress(p.GetIssuer()) {
+		applicant.User = u.GetId()
+		return &waitsError{applicant, problem(http.StatusForbidden, title+" does not manage your e-mail address, so an owner has to approve your account; ask one, then sign in again")}
 	}
 	u.AddressConfirmed = true
 	return nil

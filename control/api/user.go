@@ -294,6 +294,7 @@ func (s *service) changeUser(
 			if err != nil {
 				return nil, err
 			}
+			accounts := slices.Clone(u.GetIdentities())
 			if err := change(u.User); err != nil {
 				return nil, err
 			}
@@ -301,7 +302,10 @@ func (s *service) changeUser(
 			if want == nil {
 				want = feed.FromRevision(u.Revision)
 			}
-			return []*statepb.Operation{{Operation: &statepb.Operation_PutUser{PutUser: &statepb.PutUser{User: u.User, Expected: want}}}}, nil
+			// Whoever holds an account that is taken from the user must not stay signed in.
+			lost := slices.ContainsFunc(accounts, func(one *statepb.Identity) bool { return !state.HasAccount(u.User, one) })
+			put := &statepb.PutUser{User: u.User, Expected: want, EndSessions: lost}
+			return []*statepb.Operation{{Operation: &statepb.Operation_PutUser{PutUser: put}}}, nil
 		})
 		if err != nil {
 			return nil, err

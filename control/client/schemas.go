@@ -82,8 +82,8 @@ type Applicant struct {
 	Name string `json:"name"`
 	// Name of the provider at which they have signed in.
 	Provider string `json:"provider"`
-	// Id of the user who has this address and another account at the provider. If approved,
-	// they become that user, in place of the other account. Absent: they become a new user.
+	// Id of the user who has this address. If approved, they become that user, in place of
+	// any other account at the provider. Absent: they become a new user.
 	User string `json:"user,omitempty"`
 	// Name of that user.
 	UserName string `json:"user_name,omitempty"`

@@ -55,13 +55,25 @@ func (p *Person) OwnsAddress(trusted bool) bool {
 	return *p.Verified
 }
 
-// BelongsToDomain reports whether a person's address shows that they belong to the company that has its domain.
-// At a public issuer, nothing is taken on trust. Google also verifies the addresses of personal accounts, which
-// people keep after they have left a company, so the account must be one that a company manages.
-func (p *Person) BelongsToDomain(issuer string, trusted bool) bool {
-	host, _ := splitIssuer(issuer)
-	if host == googleHost && !p.Managed {
-		return false
-	}
+// OwnsAddressAt is OwnsAddress for an account at an issuer. At a public one, nothing is taken on trust.
+func (p *Person) OwnsAddressAt(issuer string, trusted bool) bool {
 	return p.OwnsAddress(trusted && !IsPublic(issuer))
+}
+
+// MayHaveLostAddress reports whether an issuer's word says only that a person once had their address. Google verifies
+// the address of a personal account when it is made, and goes on confirming it after the mailbox has changed hands.
+func (p *Person) MayHaveLostAddress(issuer string) bool {
+	return p.isPersonalAtGoogle(issuer) && !strings.HasSuffix(strings.ToLower(p.Address), "@gmail.com")
+}
+
+func (p *Person) isPersonalAtGoogle(issuer string) bool {
+	host, _ := splitIssuer(issuer)
+	return host == googleHost && !p.Managed
+}
+
+// BelongsToDomain reports whether a person's address shows that they belong to the company that has its domain.
+// Google also verifies the addresses of personal accounts, which people keep after they have left a company, so the
+// account must be one that a company manages.
+func (p *Person) BelongsToDomain(issuer string, trusted bool) bool {
+	return !p.isPersonalAtGoogle(issuer) && p.OwnsAddressAt(issuer, trusted)
 }

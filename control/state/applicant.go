@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"suodi/control/link"
 	"suodi/control/state/statepb"
@@ -28,10 +31,18 @@ var applicants = &kind[statepb.Applicant, *statepb.Applicant]{
 	stamp: func(m *statepb.Applicant) stamped { return stamped{&m.CreatedAt, &m.UpdatedAt, &m.UpdatedBy} },
 }
 
-// ApplicantName returns the name under which the holder of an account at a provider waits.
-func ApplicantName(account *statepb.Identity) string {
-	sum := sha256.Sum256(accountKey(account))
+// ApplicantName returns the name under which somebody waits. It covers all that an owner decides by, so that a
+// further sign-in cannot change what the approval of a listed name does.
+func ApplicantName(m *statepb.Applicant) string {
+	facts := fmt.Appendf(nil, "%q %q %q %t %q",
+		accountKey(m.GetAccount()), m.GetProvider(), m.GetAddress(), m.GetAddressConfirmed(), m.GetUser())
+	sum := sha256.Sum256(facts)
 	return "a" + hex.EncodeToString(sum[:10])
+}
+
+// HasAccount reports whether an account at a provider is one of a user's.
+func HasAccount(u *statepb.User, account *statepb.Identity) bool {
+	return slices.ContainsFunc(u.GetIdentities(), func(own *statepb.Identity) bool { return proto.Equal(own, account) })
 }
 
 // Applicants returns all who wait, the oldest first.
@@ -50,18 +61,26 @@ func GetApplicant(r raftstore.Reader, name string) (*Applicant, error) {
 	return &Applicant{m, at}, err
 }
 
+// putApplicant stores an applicant. An account waits only once, so its entry under another name goes.
 func (a *applier) putApplicant(op *statepb.PutApplicant) (*statepb.Outcome, error) {
+	applicant := op.GetApplicant()
+	err := a.removeApplicants(func(other Applicant) bool {
+		return other.GetName() != applicant.GetName() && proto.Equal(other.GetAccount(), applicant.GetAccount())
+	})
+	if err != nil {
+		return nil, err
+	}
 	all, err := Applicants(a.batch)
 	if err != nil {
 		return nil, err
 	}
-	waits := slices.ContainsFunc(all, func(other Applicant) bool { return other.GetName() == op.GetApplicant().GetName() })
+	waits := slices.ContainsFunc(all, func(other Applicant) bool { return other.GetName() == applicant.GetName() })
 	if !waits && len(all) >= MaxApplicants {
 		if _, err := applicants.remove(a, all[0].GetName(), nil); err != nil {
 			return nil, err
 		}
 	}
-	return applicants.put(a, op.GetApplicant(), nil, func(*statepb.Applicant) {})
+	return applicants.put(a, applicant, nil, func(*statepb.Applicant) {})
 }
 
 // removeApplicants removes those who match.
@@ -84,14 +103,10 @@ func (a *applier) removeApplicants(match func(Applicant) bool) error {
 // endApplications ends the wait of a user's accounts at providers. If the user leaves, or their address changes, so
 // does that of accounts that asked to become theirs.
 func (a *applier) endApplications(u, was *statepb.User) error {
-	var names []string
-	for _, account := range u.GetIdentities() {
-		names = append(names, ApplicantName(account))
-	}
 	moved := u.GetLeftAt() != 0 || u.GetAddress() != was.GetAddress()
 	return a.removeApplicants(func(one Applicant) bool {
 		hadAddress := was.GetAddress() != "" && one.GetAddress() == was.GetAddress()
-		return slices.Contains(names, one.GetName()) || moved && hadAddress
+		return HasAccount(u, one.GetAccount()) || moved && hadAddress
 	})
 }
 

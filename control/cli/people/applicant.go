@@ -13,7 +13,7 @@ import (
 func applicantCommand(c *command.Line) *cobra.Command {
 	cmd := usage.Group("applicant", "List and approve those who wait to be let in",
 		`List and approve those who have signed in at a provider and wait to be let in: new people at a
-provider that the public shares, such as Google, and second accounts with a user's address.
+provider that the public shares, such as Google, and unknown accounts with a user's address.
 Anybody can choose any name there, so go by the address.`)
 	applicants := command.Objects[client.Applicant]{One: "applicant", Many: "applicants", Called: "id"}
 	cmd.AddCommand(

@@ -7119,7 +7119,7 @@ func (x *DeleteApplicant) GetExpected() *feedpb.Revision {
 // Applicant has signed in at a provider, and waits for an owner's approval.
 type Applicant struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
-	Name             string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`         // derived from the account
+	Name             string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`         // see state.ApplicantName
 	Provider         string                 `protobuf:"bytes,2,opt,name=provider,proto3" json:"provider,omitempty"` // its name
 	Account          *Identity              `protobuf:"bytes,3,opt,name=account,proto3" json:"account,omitempty"`
 	Person           string                 `protobuf:"bytes,4,opt,name=person,proto3" json:"person,omitempty"`                                              // what they call themselves

@@ -7,7 +7,7 @@ export const applicantWords = words({
 		noAddress: 'No address',
 		unconfirmed: '(not confirmed by the provider)',
 		becomes: (name: string) =>
-			`This is not the account that ${name} has signed in with so far. If you approve it, it replaces that account, and can do everything that ${name} can.`,
+			`${name} has this address, but does not sign in with this account. If you approve it, it can do everything that ${name} can, and replaces any other account of theirs at this provider.`,
 		approve: 'Approve',
 		decline: 'Decline',
 		approved: (name: string) => `${name} can sign in now`,
@@ -17,7 +17,8 @@ export const applicantWords = words({
 		how: '这些人已在登录服务那里登录。那里的名字可以随便起，请以邮箱为准。',
 		noAddress: '没有邮箱',
 		unconfirmed: '（登录服务没有验证）',
-		becomes: (name: string) => `这不是 ${name} 一直用来登录的账号。批准后它会取代原来的账号，拥有 ${name} 的全部权限。`,
+		becomes: (name: string) =>
+			`这是 ${name} 的邮箱，但不是其用来登录的账号。批准后它会拥有 ${name} 的全部权限，并取代其在这个登录服务的其他账号。`,
 		approve: '批准',
 		decline: '拒绝',
 		approved: (name: string) => `${name} 现在可以登录了`,
