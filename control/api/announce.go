@@ -197,7 +197,10 @@ func (s *service) dueToday(ctx context.Context) (due []announcement, err error) 
 				one.about = ""
 			}
 			// One without an end may be long forgotten.
-			if one.say = s.sayResults(&c, f, func(r *campaign.Results) bool { return f.From == "" || r.Now.People+r.Before.People+r.Now.Orders > 0 }); one.about != "" {
+			one.say = s.sayResults(&c, f, func(r *campaign.Results) bool {
+				return f.From == "" || r.Now.People+r.Before.People+r.Now.Orders > 0
+			})
+			if one.about != "" {
 				add(one)
 			}
 			if runs && c.GetGoal() != "" && local.Weekday() != time.Monday { // its report says the same

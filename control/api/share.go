@@ -353,7 +353,10 @@ func (s *service) readShare(ctx context.Context, in *readShareInput) (*huma.Stre
 	if err != nil {
 		return nil, err
 	}
-	if share == nil || share.Replaced || subtle.ConstantTimeCompare([]byte(secret), []byte(share.GetSecret())) != 1 || share.GetUntil() != 0 && s.now().Unix() >= share.GetUntil() {
+	if share == nil || subtle.ConstantTimeCompare([]byte(secret), []byte(share.GetSecret())) != 1 {
+		return nil, errNoShare
+	}
+	if share.Replaced || share.GetUntil() != 0 && s.now().Unix() >= share.GetUntil() {
 		return nil, errNoShare
 	}
 	if share.Orphaned {
