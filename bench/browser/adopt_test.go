@@ -32,9 +32,8 @@ func adopt(t *testing.T, s *system, p *page) {
 	}
 	p.goTo("/results/spring")
 	p.sees("Only links in “Harbour shop” count.|只计入“Harbour shop”里的短链。")
-	takeOver("campaign", "shared pages are paused|分享页面已暂停")
-	p.press("Share|分享")
-	takeOver("share", "This page is paused|这个页面已暂停")
+	takeOver("campaign", "shared pages are paused|提醒和分享页面已暂停")
+	takeOver("share", "A shared page is paused|一个分享页面已暂停")
 	p.goTo("/customers/partners")
 	p.sees("Paused until adopted|等待接管")
 	p.goTo("/customers/partners/li")

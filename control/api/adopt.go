@@ -14,7 +14,7 @@ import (
 
 var (
 	errCannotAdopt = problem(http.StatusForbidden, "you cannot adopt this, because you cannot change all of its links or see their figures; ask an owner")
-	errPausedPage  = problem(http.StatusNotFound, "this page is no longer shared; it is paused until somebody who can see its figures adopts it; tell whoever sent it to you")
+	errPausedPage  = problem(http.StatusNotFound, "this page is no longer shared for now; it is paused until somebody resumes it; ask the team that it comes from")
 )
 
 // campaignPlaceBody is a campaign's place as the API returns it.

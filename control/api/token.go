@@ -142,8 +142,8 @@ func checkTokenSpace(d *catalog.Checker, t *statepb.Token) error {
 	if d.ShowSpace(space) == "" || !d.Grant.SeesSpace(space) {
 		return fieldProblem(http.StatusUnprocessableEntity, "space", space, "is not a space; GET /v1/spaces lists them")
 	}
-	if err := state.GrantOf(t).CheckSpace(); err != nil {
-		return fieldProblem(http.StatusUnprocessableEntity, "space", "", "cannot be combined with the scopes: "+err.Error())
+	if !state.GrantOf(t).FitsSpace() {
+		return fieldProblem(http.StatusUnprocessableEntity, "space", "", "cannot be combined with these scopes; a token for a space can only read and change links, see figures and report orders")
 	}
 	return nil
 }

@@ -55,17 +55,9 @@ func (g Grant) Check() error {
 	return nil
 }
 
-// CheckSpace returns an error if the scopes of a grant cannot be limited to a space, but are.
-func (g Grant) CheckSpace() error {
-	if g.Space == "" {
-		return nil
-	}
-	for _, s := range g.Scopes {
-		if !slices.Contains(spaceScopes, s) {
-			return fmt.Errorf("scope %s always applies to all spaces, so a token limited to a space cannot have it; it can have %s", s, list(spaceScopes))
-		}
-	}
-	return nil
+// FitsSpace reports whether all scopes of a grant can be limited to a space.
+func (g Grant) FitsSpace() bool {
+	return !slices.ContainsFunc(g.Scopes, func(s Scope) bool { return !slices.Contains(spaceScopes, s) })
 }
 
 // Has reports whether the grant includes a scope.

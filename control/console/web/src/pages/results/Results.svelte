@@ -35,8 +35,15 @@
 	const marked = $derived((name && now?.tag) || '');
 	const title = $derived(name ? (now?.title ?? name) : link.join(', ') || tag || space);
 
+	/** Shared pages that are paused. Each has an author of its own, so adopting its campaign may not be enough. */
+	let pausedPages: Schemas['ShareBody'][] = $state.raw([]);
+
 	async function list() {
 		campaigns = (await settle(api.GET('/v1/campaigns'))).data?.campaigns ?? campaigns;
+		if (campaigns.length && session.may('list-shares')) {
+			const shares = (await settle(api.GET('/v1/shares'))).data?.shares;
+			pausedPages = shares?.filter((share) => share.orphaned) ?? pausedPages;
+		}
 	}
 	void list();
 	/** Who gets the campaign's report on Mondays. */
@@ -80,6 +87,11 @@
 	</nav>
 {/if}
 {#if now?.orphaned}{#key name}<Orphaned kind="campaign" {name} onadopted={list} />{/key}{/if}
+{#if now && !now.orphaned}
+	{#each pausedPages.filter((page) => page.campaign === name) as page (page.name)}
+		<Orphaned kind="share" name={page.name} onadopted={list} />
+	{/each}
+{/if}
 {#if now}<Place place={now.place} />{/if}
 {#if marked && session.may('create-link')}
 	<p class="soft">{w().counts(escapeControls(marked))} <a href="/new?{new URLSearchParams({ tag: marked, ...(now?.goal === 'orders' ? { orders: '1' } : {}) })}">{w().addNew}</a> · <a href="/links?{new URLSearchParams({ add: marked })}">{w().addOld}</a></p>
