@@ -200,10 +200,11 @@ func (s *service) forgotPassword(ctx context.Context, in *forgottenInput) (*stru
 	if err := s.limitGuest(c); err != nil {
 		return nil, err // nobody fills the queue for all others
 	}
+	asked := s.now()
 	// Whether there is such a user must not be told by the answer, nor by how long it takes.
 	select {
 	case s.letters <- func(ctx context.Context) error {
-		return s.mailForgotten(context.WithValue(ctx, callerKey{}, &c), in.Body.User)
+		return s.mailForgotten(context.WithValue(ctx, callerKey{}, &c), in.Body.User, asked)
 	}:
 		return nil, nil
 	default:
@@ -212,7 +213,7 @@ func (s *service) forgotPassword(ctx context.Context, in *forgottenInput) (*stru
 }
 
 // mailForgotten sends a user who has an address a link to choose a new password.
-func (s *service) mailForgotten(ctx context.Context, name string) error {
+func (s *service) mailForgotten(ctx context.Context, name string, asked time.Time) error {
 	c, now := callerOf(ctx), time.Now()
 	var u *state.User
 	var recent bool
@@ -227,6 +228,9 @@ func (s *service) mailForgotten(ctx context.Context, name string) error {
 		return err
 	}); err != nil || u == nil || u.GetLeftAt() != 0 || u.GetAddress() == "" || recent {
 		return err
+	}
+	if u.GetUpdatedBy() == u.GetId() && u.GetUpdatedAt() > asked.UnixNano() {
+		return nil // they got in while the request waited, for example with the link of an earlier one
 	}
 	code := auth.NewToken()
 	i := &statepb.Invitation{Hash: auth.Hash(code), User: u.GetId(), Name: u.GetName(), Address: u.GetAddress(), ExpiresAt: now.Add(forgottenLife).UnixNano()}
