@@ -60,10 +60,17 @@ func originOf(sale *feedpb.Sale) *clicks.Origin {
 // what a browser did, and refunds are noted. The outcome of a single known sale says that it was found.
 func (a *applier) addSales(op *statepb.AddSales) (*statepb.Outcome, error) {
 	known, sums := 0, changedSums{}
+	placed, err := a.hasPlaces()
+	if err != nil {
+		return nil, err
+	}
 	var foreign []uint32
 	for i, reported := range op.GetSales() {
 		sale := proto.CloneOf(reported)
-		belongs, err := a.identifySale(sale, op.GetSpace())
+		belongs := true
+		if placed && sale.GetVisitor() == 0 {
+			belongs, err = a.identifySale(sale, op.GetSpace())
+		}
 		if err != nil {
 			return nil, err
 		}

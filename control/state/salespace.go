@@ -13,15 +13,13 @@ import (
 // domain, and once more in each space whose shop has a token that is limited to it: tokenSpace, empty for other
 // reports. It returns false if the number is that of another space's order, which the report must not change.
 func (a *applier) identifySale(sale *feedpb.Sale, tokenSpace string) (bool, error) {
-	placed, err := a.hasPlaces()
-	if err != nil || !placed || sale.GetVisitor() != 0 {
-		return true, err
-	}
-	space, hasSpace := tokenSpace, tokenSpace != ""
-	if !hasSpace {
-		if space, hasSpace, err = a.spaceOfClick(sale.GetClick()); err != nil || !hasSpace {
+	space := tokenSpace
+	if space == "" {
+		clicked, known, err := a.spaceOfClick(sale.GetClick())
+		if err != nil || !known {
 			return true, err
 		}
+		space = clicked
 	}
 	idInSpace := saleIDIn(space, sale.GetId())
 	if space != "" {
