@@ -113,10 +113,12 @@ func open(browser context.Context, t *testing.T, home string, how look) *page {
 			t.Error(wrong)
 		}
 	})
-	// The tab closes with this context, which has no deadline.
+	// The tab closes with this context, which therefore has no deadline of its own.
+	watchdog := time.AfterFunc(patience, cancel)
 	if err := chromedp.Listen(ctx, p.watch); err != nil {
-		t.Fatal(err)
+		t.Fatalf("the tab does not open: %v", err)
 	}
+	watchdog.Stop()
 	scheme := "light"
 	if how.dark {
 		scheme = "dark"

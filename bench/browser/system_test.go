@@ -58,6 +58,11 @@ func start(t *testing.T) *system {
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+		watchdog := time.AfterFunc(patience, func() {
+			t.Error("suodi dev does not end")
+			_ = cmd.Process.Signal(syscall.SIGQUIT) // It prints what its goroutines wait for.
+		})
+		defer watchdog.Stop()
 		if err := cmd.Wait(); err != nil || t.Failed() {
 			t.Logf("suodi dev: %v\n%s", err, said)
 		}
@@ -86,7 +91,9 @@ func (s *system) send(method, path, body string) []byte {
 	if strings.HasSuffix(path, "wait=edges") {
 		path += "&wait_timeout=60" // the maximum: machines that run tests are busy
 	}
-	r, err := http.NewRequestWithContext(s.t.Context(), method, s.API+path, strings.NewReader(body))
+	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, method, s.API+path, strings.NewReader(body))
 	if err != nil {
 		s.t.Fatal(err)
 	}

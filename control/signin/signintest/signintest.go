@@ -5,6 +5,7 @@ package signintest
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"net/http"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 // The id and secret of the provider's only client.
@@ -19,6 +21,9 @@ const (
 	Client = "suodi"
 	Secret = "a secret of some length"
 )
+
+// patience bounds every wait for the provider, so that one that hangs fails its test and holds up no other.
+const patience = 2 * time.Minute
 
 // Provider is a running provider.
 type Provider struct {
@@ -58,9 +63,12 @@ func Start(t testing.TB, redirects ...string) *Provider {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = in.Close() // which ends it
+		_ = in.Close()
+		_ = program.Process.Kill() // It keeps nothing, and may have ended.
 		_ = program.Wait()
 	})
+	watchdog := time.AfterFunc(patience, func() { _ = program.Process.Kill() })
+	defer watchdog.Stop()
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
 		_ = program.Wait() // until all it said is read
@@ -76,7 +84,9 @@ func (p *Provider) Do(next Next) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	request, err := http.NewRequestWithContext(p.t.Context(), http.MethodPut, p.Issuer, bytes.NewReader(body))
+	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPut, p.Issuer, bytes.NewReader(body))
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -1,5 +1,5 @@
 // A provider of OpenID Connect on loopback, which signs in whom the test names: see signintest.go.
-import { generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { createServer } from 'node:http';
 
 /** What the test has asked for last. */
@@ -8,12 +8,24 @@ const clock = Date.now;
 Date.now = () => clock() - now.behind * 1000;
 const { default: Provider } = await import('oidc-provider');
 
+/**
+ * Returns a new signing key as a JSON Web Key. It is read back from its PEM form: Node 20 deadlocks if it
+ * collects the job that generated a key while that same key is being exported.
+ */
+function signingKey() {
+	const { privateKey } = generateKeyPairSync('rsa', {
+		modulusLength: 2048,
+		publicKeyEncoding: { type: 'spki', format: 'pem' },
+		privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+	});
+	return { ...createPrivateKey(privateKey).export({ format: 'jwk' }), use: 'sig' };
+}
+
 function make() {
-	const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 	const made = new Provider(issuer, {
 		clients: [{ client_id: 'suodi', client_secret: 'a secret of some length', redirect_uris: process.argv.slice(2) }],
 		cookies: { keys: ['test'] },
-		jwks: { keys: [{ ...privateKey.export({ format: 'jwk' }), use: 'sig' }] },
+		jwks: { keys: [signingKey()] },
 		claims: { openid: ['sub'], email: ['email', 'email_verified'], profile: ['name', 'groups', 'realm_access'] },
 		features: { devInteractions: { enabled: false } },
 		ttl: { IdToken: 60, AccessToken: 600, AuthorizationCode: 600, Grant: 600, Interaction: 600, Session: 600 },
