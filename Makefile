@@ -26,7 +26,7 @@ build: ## build bin/suodi, bin/suodi-edge and bin/suodi-bench
 	@./.ci/deps build
 	@./.ci/console
 	@mkdir -p bin
-	CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -ldflags "-X suodi/control/buildinfo.version=$$(.ci/version)" -o bin/ ./control/cmd/suodi ./edge/cmd/suodi-edge ./bench/cmd/suodi-bench
+	CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -ldflags "-X suodi/control/lib/buildinfo.version=$$(.ci/version)" -o bin/ ./control/cmd/suodi ./edge/cmd/suodi-edge ./bench/cmd/suodi-bench
 
 install: build ## install the programs below PREFIX (and DESTDIR), with man pages, completion and systemd units
 	@.package/install '$(PREFIX)' '$(DESTDIR)'
@@ -91,7 +91,7 @@ check: generate lint test-all ## lint, test, generated files, tidy modules and a
 	@test -z "$$(git status --porcelain)" || { git status --short; echo "the tree is not clean: commit what was generated"; exit 1; }
 
 bench: deps ## run the benchmarks; COUNT and BENCHTIME say how long
-	go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) -count $(COUNT) ./wasm/... ./edge/... ./control/link/... ./raftstore/...
+	go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) -count $(COUNT) ./wasm/... ./edge/... ./control/protocol/link/... ./raftstore/...
 
 chaos: deps build ## inject faults into a cluster for CHAOS, such as 10m, and check its invariants; as root
 	bin/suodi-bench chaos --duration $(CHAOS) $(if $(SEED),--seed $(SEED))

@@ -19,8 +19,8 @@ import (
 
 	"filippo.io/age"
 
-	"suodi/control/await"
 	"suodi/control/leader/certificates/acmetest"
+	"suodi/control/lib/await"
 )
 
 // watch is a Prometheus that watches a cluster by the rules that it gives.

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
-	"suodi/control/await"
 	"suodi/control/leader/certificates/acmetest"
+	"suodi/control/lib/await"
 )
 
 // certified is a cluster whose edges serve TLS, and its ACME server.

@@ -16,7 +16,7 @@ import (
 	"suodi/bench/load"
 	"suodi/bench/peer"
 	"suodi/bench/report"
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 )
 
 // ChurnConfig configures Churn; zero means the default.

@@ -15,7 +15,7 @@ import (
 	"suodi/bench/load"
 	"suodi/bench/peer"
 	"suodi/bench/report"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // feedLag is the edge's lag behind the feed.

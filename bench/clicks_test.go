@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // clicker visits a link constantly and counts the answered visits. Each visit has a connection of

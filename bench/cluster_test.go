@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"suodi/bench"
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // maker creates links one after another until finish is called, and records the acknowledged ones.

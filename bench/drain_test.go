@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // TestClusterDrain stops the edge while requests are in progress, with and without io_uring: they

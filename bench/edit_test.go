@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // importKilled sends only the beginning of an import and kills the control plane.

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
-	"suodi/control/qr"
+	"suodi/control/lib/await"
+	"suodi/control/lib/qr"
 )
 
 // guest is a visitor who scanned the poster, with a connection of its own. Thousands of guests do without

@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"testing"
 
-	"suodi/control/await"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
 )
 
 // TestClusterJoinedEdges joins edges with tokens, one of them through a relay, which forwards the signed

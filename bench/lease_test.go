@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // addEdge starts another edge and returns it and its address.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"suodi/bench/report"
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // TestClusterMeasured measures a cluster as suodi-bench cluster does, briefly.

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"suodi/bench"
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // oldSite is a file of rules and the server that they are for. Rule n leads to the host rN.example.org, or to /rN on the

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // nodes is a cluster of control nodes, each a process of its own.

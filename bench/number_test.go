@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // TestClusterVisitsAreNumberedOnce visits a link whose first visits each have a destination of their

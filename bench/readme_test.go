@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // step is a command of the manual's session and what it prints.

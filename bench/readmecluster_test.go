@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // clusterCommands returns the commands in the manual's section on clusters: those that start one, and those that

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // TestClusterRollOut pushes faulty filters to a running edge under load: a rule set that fails its own

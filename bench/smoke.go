@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/wasm/visit/samples"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"suodi/bench"
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // testStates checks the answers of links that do not redirect, in both languages, and that changes take

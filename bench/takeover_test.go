@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // TestClusterTakeOver repeatedly replaces a running edge by a new process under load, on new and on kept

@@ -18,10 +18,10 @@ import (
 	"filippo.io/age"
 
 	"suodi/control"
-	"suodi/control/await"
-	"suodi/control/backup"
 	"suodi/control/cli"
 	"suodi/control/cluster"
+	"suodi/control/cluster/backup"
+	"suodi/control/lib/await"
 )
 
 // A cluster backs itself up, and each moment since can be restored beside it.

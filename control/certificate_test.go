@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"suodi/control"
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // writeCertificate writes a self-signed certificate for a name, and its key.

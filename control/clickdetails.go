@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
 	"suodi/raftstore"
 )
 

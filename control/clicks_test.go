@@ -9,11 +9,11 @@ import (
 
 	"google.golang.org/grpc/credentials/insecure"
 
-	"suodi/control/await"
-	"suodi/control/clicks"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // revisionReplica is a replica that stores only the revision it has received, no entries.

@@ -23,16 +23,16 @@ import (
 	"google.golang.org/grpc"
 
 	"suodi/control"
-	"suodi/control/await"
-	"suodi/control/backup"
-	"suodi/control/clicks"
-	"suodi/control/clicks/details"
 	"suodi/control/cluster"
-	"suodi/control/feed/feedpb"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/identity/rpc"
-	"suodi/control/link"
+	"suodi/control/cluster/backup"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/identity/rpc"
+	"suodi/control/protocol/link"
+	"suodi/control/state/details"
 )
 
 // testTimeout bounds every wait; nothing should come near it.

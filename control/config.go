@@ -8,12 +8,12 @@ import (
 	"net/netip"
 	"time"
 
-	"suodi/control/backup"
-	"suodi/control/certfile"
 	"suodi/control/cluster"
-	"suodi/control/feed"
-	"suodi/control/identity"
-	"suodi/control/probe"
+	"suodi/control/cluster/backup"
+	"suodi/control/lib/certfile"
+	"suodi/control/lib/probe"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/identity"
 	"suodi/control/state"
 )
 

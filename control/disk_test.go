@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // A node whose disk is full still answers and hears from its leader, so it looks healthy from

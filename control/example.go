@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/example"
+	"suodi/control/console/example"
 )
 
 // exampleLife is how long an example stays that nobody ends.

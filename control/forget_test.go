@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // Those who are forgotten leave a node's files and its later backups, also if the node is restarted at once.

@@ -10,9 +10,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"suodi/control/await"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // lease requests a lease of a link's visits from a node, as an edge does, and returns it and how long

@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"suodi/control/probe"
+	"suodi/control/lib/probe"
 )
 
 // openProbe starts the server for load balancers and monitoring on other machines.

@@ -23,9 +23,9 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"suodi/control"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 
@@ -482,7 +482,7 @@ func TestClusterCloseLeavesNoGoroutines(t *testing.T) {
 		buf := make([]byte, 4<<20)
 		buf = buf[:runtime.Stack(buf, true)]
 		for _, g := range strings.Split(string(buf), "\n\n")[1:] {
-			for _, of := range []string{"suodi/control.", "suodi/raftstore.", "suodi/control/feed.", "hashicorp/raft.", "google.golang.org/grpc"} {
+			for _, of := range []string{"suodi/control.", "suodi/raftstore.", "suodi/control/protocol/feed.", "hashicorp/raft.", "google.golang.org/grpc"} {
 				if strings.Contains(g, of) && !strings.Contains(g, "testing.tRunner") {
 					ours = append(ours, g)
 					break

@@ -5,8 +5,8 @@ import (
 	"crypto/tls"
 	"fmt"
 
-	"suodi/control/certfile"
-	"suodi/control/feed"
+	"suodi/control/lib/certfile"
+	"suodi/control/protocol/feed"
 )
 
 // openCertificate reads the operator's certificate for the API, if one is configured.

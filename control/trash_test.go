@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // trash creates a link and deletes it.

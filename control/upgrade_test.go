@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"suodi/control"
-	"suodi/control/await"
 	"suodi/control/cluster"
+	"suodi/control/lib/await"
 	"suodi/control/state"
 )
 

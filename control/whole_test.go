@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/await"
 	"suodi/control/cluster"
+	"suodi/control/lib/await"
 )
 
 // A cluster whose voters have not all joined refuses every change of users' data, but creates the

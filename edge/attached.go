@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // lookUpBare looks up the link again without the text that people and chat programs

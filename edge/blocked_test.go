@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/edge"
 )
 

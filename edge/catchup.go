@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // catchUp prepares a process that takes over to serve as well as the one before it:

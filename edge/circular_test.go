@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // An edge answers unknown hosts as its default domain. A link that leads to

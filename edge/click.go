@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/edge/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"

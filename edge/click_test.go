@@ -11,9 +11,9 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"suodi/control/await"
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 )
 

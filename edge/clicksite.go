@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	shared "suodi/control/clicks"
+	shared "suodi/control/protocol/clicks"
 	"suodi/edge/clicks"
 	"suodi/edge/sales"
 )

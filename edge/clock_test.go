@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge"
 )
 

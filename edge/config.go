@@ -9,9 +9,9 @@ import (
 	"net/netip"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/identity"
-	"suodi/control/probe"
+	"suodi/control/lib/probe"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/identity"
 	"suodi/edge/cert"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	proxyproto "github.com/pires/go-proxyproto"
 
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 )
 
 // protocolConsole marks connections for the console, so that the HTTP server passes them to the

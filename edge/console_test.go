@@ -16,8 +16,8 @@ import (
 	proxyproto "github.com/pires/go-proxyproto"
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/sealing"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/sealing"
 	"suodi/edge"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // cookieName appends the name of one of the link's cookies. It ends with a

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"hash/maphash"
 
-	shared "suodi/control/clicks"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	shared "suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge/clicks"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/clicks"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // ownKey returns the key that seals customers in their own links.

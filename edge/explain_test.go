@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge"
 )
 

@@ -15,10 +15,10 @@ import (
 	"github.com/valyala/fasthttp"
 	"google.golang.org/grpc/credentials/insecure"
 
-	shared "suodi/control/clicks"
-	"suodi/control/durable"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/lib/durable"
+	shared "suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/clicks"
 )
 

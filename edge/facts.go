@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 )
 
 // follower is the goroutine that follows the feed.

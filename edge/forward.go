@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"unicode/utf8"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // sourceKey is the query key that names where a link was posted, such as on which

@@ -3,7 +3,7 @@ package edge
 import (
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // freshness tracks when an edge was last known to be up to date with the control

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // A link that is not open yet shows a countdown by the cluster's clock and opens

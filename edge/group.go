@@ -9,7 +9,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/edge/clicks"
 )
 

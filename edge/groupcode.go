@@ -7,7 +7,7 @@ import (
 	"image/png"
 	"sync"
 
-	"suodi/control/qr/matrix"
+	"suodi/control/lib/qr/matrix"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/await"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 )
 

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/wasm/visit"
 )
 

@@ -17,10 +17,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/await"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 	"suodi/edge/table"
 	"suodi/wasm"

@@ -12,11 +12,11 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/identity/identitypb"
-	"suodi/control/identity/rpc"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/identity/identitypb"
+	"suodi/control/protocol/identity/rpc"
 )
 
 // joinTimeout bounds how long startup waits for a control node.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // quickInstall is how long a change of filters may hold up later changes. Modules of class go take 10 s

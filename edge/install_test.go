@@ -8,10 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/list"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/list"
 )
 
 // While a filter is compiled, other changes go live, and the edge says which change it has not put in

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // macSafari is the user agent of Safari on a Mac, and on an iPad.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // A closed live code shows its farewell message and leads to the next one, if there

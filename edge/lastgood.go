@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"suodi/control/durable"
+	"suodi/control/lib/durable"
 	"suodi/wasm"
 )
 

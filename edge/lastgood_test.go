@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 // Filters that could not be saved are saved when the same chain is received

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // A link into an app shows a button: browsers often ignore redirects to apps.

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 )
 

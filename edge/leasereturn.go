@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 // returnTimeout bounds each step of returning leases when the edge closes; it is longer if

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge"
 )
 

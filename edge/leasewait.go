@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/wasm"
 )
 

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"sync"
 
-	"suodi/control/durable"
-	"suodi/control/feed/feedpb"
+	"suodi/control/lib/durable"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strconv"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/edge/clicks"
 	"suodi/edge/page"
 	"suodi/wasm/abi"

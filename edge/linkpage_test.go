@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"unique"
 
-	"suodi/control/feed"
-	"suodi/control/list"
-	"suodi/control/safety"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/list"
+	"suodi/control/protocol/safety"
 )
 
 // listOf returns the name of the list that a key in BucketBlocked belongs to, "" for lists of blocked destinations.

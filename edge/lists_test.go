@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/list"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/list"
 )
 
 // putList sends the edge a named list.

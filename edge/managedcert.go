@@ -13,9 +13,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/sealing"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/sealing"
 )
 
 // managedCertificates are the certificates that the cluster ordered. Their private keys are

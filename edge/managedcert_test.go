@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/sealing"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/sealing"
 	"suodi/edge"
 )
 

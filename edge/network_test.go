@@ -23,7 +23,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 	"suodi/edge"
 	"suodi/edge/cert"
 )

@@ -3,8 +3,8 @@ package edge
 import (
 	"bytes"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // takeNumber gives the visit its number if the link's routes need it; this also

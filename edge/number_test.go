@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // Routes match by the visit's number. Uncounted visits are routed like the next

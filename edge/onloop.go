@@ -8,7 +8,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/edge/wire/ring"
 	"suodi/wasm"
 )

@@ -6,8 +6,8 @@ import (
 	"crypto/sha256"
 	"net/url"
 
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/edge/page"
 )
 

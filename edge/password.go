@@ -17,7 +17,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"golang.org/x/crypto/argon2"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/edge/limit"
 	"suodi/edge/page"
 )

@@ -3,7 +3,7 @@ package edge
 import (
 	"bytes"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // appendFilled appends a target with its placeholders filled in. filler is a part of a

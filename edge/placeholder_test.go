@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // The path below the slug fills the target's placeholders, escaped for their position,

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/wasm"
 	"suodi/wasm/filters"
 )

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/edge/clicks"
 	"suodi/edge/page"
 )

@@ -3,7 +3,7 @@ package edge
 import (
 	"context"
 
-	"suodi/control/probe"
+	"suodi/control/lib/probe"
 )
 
 // openProbe starts the server for load balancers and monitoring of other

@@ -10,11 +10,11 @@ import (
 
 	"google.golang.org/grpc"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/identity"
-	"suodi/control/identity/rpc"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/rpc"
+	"suodi/control/protocol/link"
 )
 
 // relay serves the feed to other edges, except while another process takes over.

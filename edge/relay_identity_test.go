@@ -13,12 +13,12 @@ import (
 	"google.golang.org/grpc/codes"
 	grpcstatus "google.golang.org/grpc/status"
 
-	"suodi/control/await"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/identity"
-	"suodi/control/identity/rpc"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/rpc"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 )
 

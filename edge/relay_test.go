@@ -16,10 +16,10 @@ import (
 
 	"google.golang.org/grpc"
 
-	"suodi/control/await"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 	"suodi/wasm/visit"
 )

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/sealing"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sealing"
 	"suodi/wasm/visit"
 )
 

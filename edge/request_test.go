@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // A link's status decides about POST requests: with 307 and 308 clients repeat them,

@@ -13,8 +13,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/link"
-	"suodi/control/sales"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sales"
 	"suodi/edge/clicks"
 	"suodi/edge/limit"
 )

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/wasm/abi"
 )
 

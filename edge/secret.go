@@ -3,8 +3,8 @@ package edge
 import (
 	"bytes"
 
-	"suodi/control/clicks"
-	"suodi/control/feed"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
 )
 
 // keys are derived from the fleet's secret. They are immutable.

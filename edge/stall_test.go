@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 	"suodi/edge"
 	"suodi/edge/cert"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/country"
+	"suodi/control/lib/country"
 	"suodi/edge/cert"
 	"suodi/edge/limit"
 	"suodi/edge/page"

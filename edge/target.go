@@ -1,8 +1,8 @@
 package edge
 
 import (
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )

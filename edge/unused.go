@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 // unusedVisits are the unused visits of closed leases, until they are returned.

@@ -8,9 +8,9 @@ import (
 	"github.com/valyala/fasthttp"
 	"golang.org/x/text/unicode/norm"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge"
 	"suodi/wasm"
 	"suodi/wasm/rules"

@@ -6,8 +6,8 @@ import (
 	"encoding/binary"
 	"sync/atomic"
 
-	"suodi/control/clicks"
-	"suodi/control/feed"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
 )
 
 // visitorKeys are the keys by which the visitors of a day are distinguished,

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/example"
+	"suodi/control/console/example"
 )
 
 // campaign judges a campaign of 12 posters and 3 channels from its page alone, and shows it to a client.

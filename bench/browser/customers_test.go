@@ -17,9 +17,9 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/clicks"
-	"suodi/control/link"
-	"suodi/control/sales"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sales"
 )
 
 // saves returns the file that a button downloads.

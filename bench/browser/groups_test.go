@@ -10,7 +10,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
 )
 
 // groupCode writes a picture of a group's code, like one saved by an app.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // TestBrowserManyLinks measures how fast the console is with SUODI_LINKS links, in milliseconds; by

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
 )
 
 const (

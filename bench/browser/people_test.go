@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/signin/signintest"
+	"suodi/control/access/signin/signintest"
 )
 
 // join opens an invitation and signs in with a password. It gives a name if the invitation has none.

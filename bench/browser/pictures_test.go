@@ -10,7 +10,7 @@ import (
 	cdppage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
-	"suodi/control/example"
+	"suodi/control/console/example"
 )
 
 // maxPicture is the maximum size of a README picture in bytes: they are in the repository.

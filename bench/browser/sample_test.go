@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"suodi/control/example"
+	"suodi/control/console/example"
 )
 
 // sampleDomain is the domain of the sample links.

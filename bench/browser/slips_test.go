@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 )
 
 // slips does what users do by mistake, or because a response was lost: nothing may be overwritten, done twice

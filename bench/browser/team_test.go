@@ -12,8 +12,8 @@ import (
 	"github.com/chromedp/cdproto/webauthn"
 	"github.com/chromedp/chromedp"
 
-	"suodi/control/qr"
-	"suodi/control/signin/signintest"
+	"suodi/control/access/signin/signintest"
+	"suodi/control/lib/qr"
 )
 
 // withPasskeys gives the page's device a reader for fingerprints, which always sees the right finger.

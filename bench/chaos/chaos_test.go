@@ -7,9 +7,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/bench/chaos"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // TestLinearizable checks the model with histories that are linearizable and others that are not.

@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // Operation is one line of a history, for tests.

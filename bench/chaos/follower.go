@@ -8,12 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/identity/rpc"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/identity/rpc"
+	"suodi/control/protocol/link"
 )
 
 // follower reads the feed as an edge does and checks all it receives. It implements

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"suodi/control/client"
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 )
 
 // Config says what a run does; zero means the default.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"sync"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 // ledger records every change of the feed as the first follower received it.

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/clicks"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/identity/rpc"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/identity/rpc"
+	"suodi/control/protocol/link"
 )
 
 // discardReplica is a feed replica that keeps its revision and discards the data.

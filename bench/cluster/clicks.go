@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"suodi/bench/report"
-	"suodi/control/clicks"
 	"suodi/control/client"
+	"suodi/control/protocol/clicks"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // The values of generated visitors, the most frequent first: an estimate for links that are

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 const (

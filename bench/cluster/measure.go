@@ -16,7 +16,7 @@ import (
 
 	"suodi/bench/report"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // Config configures a measurement. Zero means the default, and a negative value skips the

@@ -16,7 +16,7 @@ import (
 	"suodi/bench/peer"
 	"suodi/bench/report"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 const (

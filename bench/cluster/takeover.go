@@ -11,7 +11,7 @@ import (
 	"suodi/bench/load"
 	"suodi/bench/report"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 
 	"suodi/bench/load"
 	"suodi/bench/peer"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )

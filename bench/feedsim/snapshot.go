@@ -7,9 +7,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/bench/peer"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/wasm"
 	"suodi/wasm/filters"
 	"suodi/wasm/visit"

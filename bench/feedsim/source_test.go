@@ -11,9 +11,9 @@ import (
 	"suodi/bench/feedsim"
 	"suodi/bench/load"
 	"suodi/bench/peer"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 )
 
 func must(t *testing.T, err error) {

@@ -27,14 +27,17 @@ var houseLists = []allowed{
 	{
 		"suodi/edge/...",
 		[]string{
-			"suodi/control/link", "suodi/control/feed/...", "suodi/control/identity/...", "suodi/control/safety", "suodi/control/list", "suodi/control/failpoint", "suodi/control/durable",
-			"suodi/control/clicks", "suodi/control/sales", "suodi/control/country", "suodi/control/configfile", "suodi/control/logging", "suodi/control/buildinfo", "suodi/control/qr/matrix", "suodi/control/probe", "suodi/control/supervisor", "suodi/control/sealing",
+			"suodi/control/protocol/...",
+			"suodi/control/lib/buildinfo", "suodi/control/lib/configfile", "suodi/control/lib/country",
+			"suodi/control/lib/durable", "suodi/control/lib/failpoint", "suodi/control/lib/logging",
+			"suodi/control/lib/probe", "suodi/control/lib/qr/matrix", "suodi/control/lib/repeat",
+			"suodi/control/lib/supervisor",
 			"suodi/wasm", "suodi/wasm/abi", "suodi/wasm/meter", "suodi/wasm/visit/...", "suodi/wasm/filters",
 		},
 		"an edge needs only the feed and compiled filters: code that it does not link cannot be attacked",
 	},
-	{"suodi/control/client/...", []string{"suodi/control/link"}, "the API's client knows only the API, like any other client"},
-	{"suodi/control/link/...", nil, "all packages share these types: whatever they imported, every package would"},
+	{"suodi/control/client/...", []string{"suodi/control/protocol/link"}, "the API's client knows only the API, like any other client"},
+	{"suodi/control/protocol/link/...", nil, "all packages share these types: whatever they imported, every package would"},
 	{"suodi/wasm/abi/...", nil, "guests share the byte layout, and have only the standard library"},
 	{"suodi/wasm/...", nil, "filters know visits, not links: edge and control plane both run them"},
 	{"suodi/raftstore/...", nil, "replicated state does not know its contents: applying is pure because its only inputs are an entry, a reader and a batch"},
@@ -62,17 +65,17 @@ var houseRules = []forbidden{
 		reason: "only a node serves the API; all others use it through control/client",
 	},
 	{
-		from: "suodi/control/bulk/...", to: []string{"suodi/control/leader/...", "suodi/control/cluster/..."}, through: true,
+		from: "suodi/control/feature/transfer/bulk/...", to: []string{"suodi/control/leader/...", "suodi/control/cluster/..."}, through: true,
 		reason: "arrows run from the API over bulk and catalog to the state",
 	},
 	{
-		from: "suodi/control/catalog/...", to: []string{"suodi/control/bulk/...", "suodi/control/leader/...", "suodi/control/cluster/..."}, through: true,
+		from: "suodi/control/state/catalog/...", to: []string{"suodi/control/feature/transfer/bulk/...", "suodi/control/leader/...", "suodi/control/cluster/..."}, through: true,
 		reason: "arrows run from the API over bulk and catalog to the state",
 	},
 	{
 		from: "suodi/control/cluster/...",
 		to: []string{
-			"suodi/control/leader/...", "suodi/control/api/...", "suodi/control/bulk/...", "suodi/control/catalog/...", "suodi/control/cli/...",
+			"suodi/control/leader/...", "suodi/control/api/...", "suodi/control/feature/transfer/bulk/...", "suodi/control/state/catalog/...", "suodi/control/cli/...",
 		}, through: true,
 		reason: "a node is a member of its cluster whatever is served on top, and whoever leads",
 	},
@@ -81,21 +84,26 @@ var houseRules = []forbidden{
 		reason: "the leader's background tasks do not depend on requests",
 	},
 	{
+		from: "suodi/control/state", to: []string{"suodi/control/state/catalog/...", "suodi/control/state/search/..."},
+		through: true,
+		reason:  "views are built from the state, and applying an entry must not depend on one",
+	},
+	{
 		from: "suodi/control/state/...",
 		to: []string{
-			"suodi/control/cluster/...", "suodi/control/leader/...", "suodi/control/api/...", "suodi/control/bulk/...", "suodi/control/catalog/...",
+			"suodi/control/cluster/...", "suodi/control/leader/...", "suodi/control/api/...", "suodi/control/feature/...",
 		},
 		through: true, except: []string{"suodi/control/state/statetest"},
 		reason: "the state is below everything that reads and changes it",
 	},
 	{
 		from: "suodi/control/cli/...", to: []string{
-			"suodi/control/state/...", "suodi/control/catalog/...", "suodi/control/bulk/...", "suodi/control/leader/...",
+			"suodi/control/state/...", "suodi/control/feature/transfer/bulk/...", "suodi/control/leader/...",
 		},
 		reason: "commands use a control plane through its API, like any client",
 	},
 	{
-		from: "suodi/control/cli/...", except: []string{"suodi/control/cli/up", "suodi/control/cli/daemon"}, to: []string{"suodi/control/feed/..."},
+		from: "suodi/control/cli/...", except: []string{"suodi/control/cli/up", "suodi/control/cli/daemon"}, to: []string{"suodi/control/protocol/feed/..."},
 		reason: "commands use a control plane through its API; only those that run nodes also join them",
 	},
 	{
@@ -119,7 +127,7 @@ var outsiders = []struct {
 }{
 	{from: "suodi/wasm/abi/...", reason: "guests have only the standard library"},
 	{
-		from:   "suodi/control/link/...",
+		from:   "suodi/control/protocol/link/...",
 		may:    []string{"golang.org/x/net/idna", "golang.org/x/text/..."},
 		reason: "both sides of the feed must agree on every byte: no other module may influence it",
 	},
@@ -268,27 +276,27 @@ func TestImportRules(t *testing.T) {
 		want    string            // prefix of the violation; "" for none
 	}{
 		{"allowed imports", map[string]string{
-			"suodi/edge": "suodi/edge/table suodi/control/link suodi/control/feed suodi/wasm fmt", "suodi/edge/cmd/suodi-edge": "suodi/edge",
-			"suodi/control": "suodi/raftstore suodi/control/feed suodi/wasm/rules", "suodi/control/feed": "suodi/control/link suodi/wasm/visit",
+			"suodi/edge": "suodi/edge/table suodi/control/protocol/link suodi/control/protocol/feed suodi/wasm fmt", "suodi/edge/cmd/suodi-edge": "suodi/edge",
+			"suodi/control": "suodi/raftstore suodi/control/protocol/feed suodi/wasm/rules", "suodi/control/protocol/feed": "suodi/control/protocol/link suodi/wasm/visit",
 			"suodi/wasm/rules": "cel.dev/cel-go", "suodi/bench": "suodi/edge suodi/control", "suodi/bench/cmd/suodi-bench": "suodi/bench",
-			"suodi/control/link": "golang.org/x/net/idna golang.org/x/text/unicode/norm fmt", "suodi/raftstore": "github.com/hashicorp/raft",
+			"suodi/control/protocol/link": "golang.org/x/net/idna golang.org/x/text/unicode/norm fmt", "suodi/raftstore": "github.com/hashicorp/raft",
 		}, ""},
 		{"edge links Raft through others", map[string]string{
-			"suodi/edge/cmd/suodi-edge": "suodi/edge", "suodi/edge": "suodi/control/feed", "suodi/control/feed": "google.golang.org/grpc", "google.golang.org/grpc": "github.com/hashicorp/raft",
-		}, "suodi/edge → suodi/control/feed → google.golang.org/grpc → github.com/hashicorp/raft: an edge's binary stays small"},
+			"suodi/edge/cmd/suodi-edge": "suodi/edge", "suodi/edge": "suodi/control/protocol/feed", "suodi/control/protocol/feed": "google.golang.org/grpc", "google.golang.org/grpc": "github.com/hashicorp/raft",
+		}, "suodi/edge → suodi/control/protocol/feed → google.golang.org/grpc → github.com/hashicorp/raft: an edge's binary stays small"},
 		{"edge knows rules", map[string]string{"suodi/edge/page": "suodi/wasm/rules"}, "suodi/edge/page → suodi/wasm/rules: an edge needs only"},
 		{"edge knows the control plane", map[string]string{"suodi/edge": "suodi/control"}, "suodi/edge → suodi/control: an edge needs only"},
 		{"edge uses C", map[string]string{"suodi/edge": "runtime/cgo"}, "suodi/edge → runtime/cgo: an edge's binary is CGO_ENABLED=0"},
-		{"edge imports an unlisted package indirectly", map[string]string{"suodi/edge": "suodi/control/feed", "suodi/control/feed": "suodi/control/new"}, "suodi/edge → suodi/control/feed → suodi/control/new: an edge needs only"},
+		{"edge imports an unlisted package indirectly", map[string]string{"suodi/edge": "suodi/control/protocol/feed", "suodi/control/protocol/feed": "suodi/control/new"}, "suodi/edge → suodi/control/protocol/feed → suodi/control/new: an edge needs only"},
 		{"the client knows the API's types", map[string]string{"suodi/control/client": "suodi/control/api"}, "suodi/control/client → suodi/control/api: the API's client knows"},
 		{"the command line knows the API", map[string]string{"suodi/control/cli/links": "suodi/control/api"}, "suodi/control/cli/links → suodi/control/api: only a node serves"},
-		{"the catalog changes many links", map[string]string{"suodi/control/catalog": "suodi/control/bulk"}, "suodi/control/catalog → suodi/control/bulk: arrows run"},
+		{"the catalog changes many links", map[string]string{"suodi/control/state/catalog": "suodi/control/feature/transfer/bulk"}, "suodi/control/state/catalog → suodi/control/feature/transfer/bulk: arrows run"},
 		{"the cluster knows its leader's work", map[string]string{"suodi/control/cluster": "suodi/control/leader"}, "suodi/control/cluster → suodi/control/leader: a node is a member"},
 		{"control knows the edge", map[string]string{"suodi/control/api": "suodi/edge/page"}, "suodi/control/api → suodi/edge/page: a control plane runs without"},
-		{"state knows links", map[string]string{"suodi/raftstore": "suodi/control/link"}, "suodi/raftstore → suodi/control/link: replicated state"},
-		{"filters know links", map[string]string{"suodi/wasm/visit": "suodi/control/link"}, "suodi/wasm/visit → suodi/control/link: filters know visits"},
-		{"links know filters", map[string]string{"suodi/control/link": "suodi/wasm/abi"}, "suodi/control/link → suodi/wasm/abi: all packages share"},
-		{"links use others' modules", map[string]string{"suodi/control/link": "golang.org/x/net/http2"}, "suodi/control/link → golang.org/x/net/http2: both sides"},
+		{"state knows links", map[string]string{"suodi/raftstore": "suodi/control/protocol/link"}, "suodi/raftstore → suodi/control/protocol/link: replicated state"},
+		{"filters know links", map[string]string{"suodi/wasm/visit": "suodi/control/protocol/link"}, "suodi/wasm/visit → suodi/control/protocol/link: filters know visits"},
+		{"links know filters", map[string]string{"suodi/control/protocol/link": "suodi/wasm/abi"}, "suodi/control/protocol/link → suodi/wasm/abi: all packages share"},
+		{"links use others' modules", map[string]string{"suodi/control/protocol/link": "golang.org/x/net/http2"}, "suodi/control/protocol/link → golang.org/x/net/http2: both sides"},
 		{"the ABI uses others' modules", map[string]string{"suodi/wasm/abi": "golang.org/x/text/width"}, "suodi/wasm/abi → golang.org/x/text/width: guests"},
 		{"a program is imported", map[string]string{"suodi/bench": "suodi/control/cmd/suodi"}, "suodi/bench → suodi/control/cmd/suodi: a program must not be imported"},
 	} {

@@ -14,7 +14,7 @@ import (
 
 // starts are the calls that start a node or a process, or open a port. The name of a test that
 // reaches one must begin with TestCluster, so that it runs in the tier where it has the machine
-// to itself. Package control/pipe has a network without ports.
+// to itself. Package control/lib/pipe has a network without ports.
 var starts = []string{
 	"control.Open", "raftstore.Open", "edge.Open", "exec.Command", "exec.CommandContext",
 	"net.Listen", "net.ListenUnixgram", "tls.Listen", "httptest.NewServer", "httptest.NewTLSServer", "httptest.NewUnstartedServer",

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

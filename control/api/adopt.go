@@ -6,7 +6,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/auth"
-	"suodi/control/campaign"
-	"suodi/control/link"
-	"suodi/control/search"
+	"suodi/control/access/auth"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/search"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/catalog"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

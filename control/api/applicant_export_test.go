@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/netip"
 
-	"suodi/control/signin"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/signin"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/audience"
+	"suodi/control/feature/customers/audience"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

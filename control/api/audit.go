@@ -13,8 +13,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"suodi/control/access/auth"
 	"suodi/control/api/chinese"
-	"suodi/control/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

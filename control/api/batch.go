@@ -14,11 +14,11 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/validation"
 
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/link"
-	"suodi/control/shape"
+	"suodi/control/lib/shape"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 )
 

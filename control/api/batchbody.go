@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/shape"
+	"suodi/control/lib/shape"
 )
 
 // sentBatch is the body of a batch, with its rows set aside: decoded all at once, they could take a

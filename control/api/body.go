@@ -10,8 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"suodi/control/qr"
-	"suodi/control/shape"
+	"suodi/control/lib/qr"
+	"suodi/control/lib/shape"
 )
 
 // maxAnonymousValues is how many values a body may have that is sent without a token.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/clicks/report"
-	"suodi/control/link"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"suodi/control/catalog"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"slices"
 
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -11,11 +11,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/link"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
 	"suodi/wasm/rules"

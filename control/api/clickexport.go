@@ -11,10 +11,10 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/clicks"
-	"suodi/control/clicks/details"
-	"suodi/control/clicks/report"
-	"suodi/control/exchange"
+	"suodi/control/feature/stats/report"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/clicks"
+	"suodi/control/state/details"
 	"suodi/raftstore"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"suodi/control/auth"
-	"suodi/control/clicks"
-	"suodi/control/clicks/details"
-	"suodi/control/clicks/report"
+	"suodi/control/access/auth"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/state/details"
 	"suodi/raftstore"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -3,10 +3,10 @@ package api
 import (
 	"strings"
 
-	"suodi/control/auth"
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -12,13 +12,13 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
-	"suodi/control/catalog"
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
-	"suodi/control/search"
+	"suodi/control/access/auth"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/search"
 	"suodi/raftstore"
 )
 

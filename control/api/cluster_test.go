@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"suodi/control"
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 )
 
 // start starts a complete control node, for tests of background work.

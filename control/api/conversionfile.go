@@ -15,11 +15,11 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/catalog"
-	"suodi/control/exchange"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/sales"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sales"
+	"suodi/control/state/catalog"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"suodi/control/leader/linkcheck"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // lookUpTimeout is how long a destination may take to answer a request.

@@ -13,9 +13,9 @@ import (
 	"time"
 	_ "time/tzdata" // for machines without a time zone database
 
-	"suodi/control/catalog"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"suodi/control/domaincheck"
-	"suodi/control/link"
+	"suodi/control/feature/domains/domaincheck"
+	"suodi/control/protocol/link"
 )
 
 // domainCheck is the result of one check of a domain.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -12,12 +12,12 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/auth"
-	"suodi/control/bulk"
-	"suodi/control/catalog"
-	"suodi/control/link"
-	"suodi/control/search"
+	"suodi/control/access/auth"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/search"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"suodi/control/bulk"
+	"suodi/control/feature/transfer/bulk"
 	"suodi/control/state/statepb"
 )
 

@@ -11,11 +11,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/cluster"
+	"suodi/control/feature/webhooks/webhook"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
-	"suodi/control/webhook"
 	"suodi/raftstore"
 )
 

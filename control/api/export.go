@@ -10,11 +10,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
-	"suodi/control/bulk"
-	"suodi/control/clicks"
-	"suodi/control/exchange"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

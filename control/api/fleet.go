@@ -11,8 +11,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2/sse"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

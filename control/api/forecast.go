@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
 )

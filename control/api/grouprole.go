@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/people"
-	"suodi/control/signin"
+	"suodi/control/access/people"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -13,12 +13,12 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
-	"suodi/control/catalog"
-	"suodi/control/dial"
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/lib/dial"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

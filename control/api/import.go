@@ -13,9 +13,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"suodi/control/bulk"
-	"suodi/control/exchange"
-	"suodi/control/link"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 )
 

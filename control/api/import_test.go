@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/exchange"
 )
 
 // generated returns a file of n links, which is generated while it is read.

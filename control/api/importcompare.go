@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/bulk"
-	"suodi/control/catalog"
-	"suodi/control/exchange/compare"
-	"suodi/control/link"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/feature/transfer/exchange/compare"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 

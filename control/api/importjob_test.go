@@ -15,7 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/exchange"
 )
 
 // rows returns a file of n rows, of which one in fifty fails. They are so long that about 700 fit

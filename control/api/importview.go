@@ -14,8 +14,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/bulk"
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/feature/transfer/exchange"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/kit"
-	"suodi/control/link"
+	"suodi/control/feature/kits/kit"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

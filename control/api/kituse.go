@@ -16,11 +16,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/clicks"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/kit"
-	"suodi/control/link"
+	"suodi/control/feature/kits/kit"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

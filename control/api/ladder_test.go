@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // Kinds of groups supply defaults, and templates rename or add kinds. Live codes can lead to each

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

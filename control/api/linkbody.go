@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"time"
 
-	"suodi/control/catalog"
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 

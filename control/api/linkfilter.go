@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/auth"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/catalog"
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
-	"suodi/control/search"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/search"
 	"suodi/raftstore"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"suodi/control/search"
 	"suodi/control/state"
+	"suodi/control/state/search"
 	"suodi/raftstore"
 )
 

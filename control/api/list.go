@@ -14,13 +14,13 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/list"
-	"suodi/control/safety"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/list"
+	"suodi/control/protocol/safety"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
 )

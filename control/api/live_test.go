@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
 )
 
 // codes returns a picture with the codes of texts side by side.

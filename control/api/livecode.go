@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"time"
 
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 

@@ -15,10 +15,10 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/catalog"
-	"suodi/control/link"
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 

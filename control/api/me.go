@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"slices"
 
-	"suodi/control/auth"
-	"suodi/control/people"
-	"suodi/control/signin"
+	"suodi/control/access/auth"
+	"suodi/control/access/people"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

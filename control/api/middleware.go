@@ -17,8 +17,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"suodi/control/access/auth"
 	"suodi/control/api/chinese"
-	"suodi/control/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

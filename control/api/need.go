@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 )
 
 // need is what an operation requires of a token.

@@ -19,9 +19,9 @@ import (
 
 	"suodi/control/api"
 	"suodi/control/cluster"
-	"suodi/control/feed"
-	"suodi/control/pipe"
-	"suodi/control/sealing"
+	"suodi/control/lib/pipe"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/sealing"
 	"suodi/control/state/statepb"
 	"suodi/control/state/statetest"
 	"suodi/raftstore"

@@ -5,8 +5,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/catalog"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
+	"suodi/control/state/catalog"
 )
 
 // optional describes a catalog.Optional: the schema of its value, or null.

@@ -16,10 +16,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/campaign"
-	"suodi/control/clicks"
-	"suodi/control/link"
-	"suodi/control/partner"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/feature/partners/partner"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -7,12 +7,12 @@ import (
 	"math"
 	"net/http"
 
-	"suodi/control/auth"
-	"suodi/control/catalog"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/sales"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sales"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/sales"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sales"
 	"suodi/control/state/statepb"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/catalog"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
+	"suodi/control/state/catalog"
 )
 
 // maxPassHours is the longest validity of a pass.

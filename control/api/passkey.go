@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/link"
-	"suodi/control/signin"
+	"suodi/control/access/signin"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

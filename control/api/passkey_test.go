@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/signin"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -7,9 +7,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
-	"suodi/control/people"
-	"suodi/control/signin"
+	"suodi/control/access/auth"
+	"suodi/control/access/people"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/catalog"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

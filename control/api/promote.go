@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

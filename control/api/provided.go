@@ -11,9 +11,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
-	"suodi/control/people"
-	"suodi/control/signin"
+	"suodi/control/access/people"
+	"suodi/control/access/signin"
+	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

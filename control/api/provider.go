@@ -7,12 +7,12 @@ import (
 	"net/url"
 	"strings"
 
-	"suodi/control/auth"
-	"suodi/control/catalog"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/sealing"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sealing"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/link"
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
+	"suodi/control/protocol/link"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
 )
 
 // read returns the text of the only code in a picture.

@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 )
 

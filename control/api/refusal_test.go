@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"suodi/control/api"
-	"suodi/control/await"
+	"suodi/control/lib/await"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

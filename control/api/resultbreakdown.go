@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strconv"
 
-	"suodi/control/campaign"
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
 	"suodi/control/state"
 	"suodi/wasm/visit"
 )

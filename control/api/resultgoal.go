@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"suodi/control/campaign"
-	"suodi/control/link"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

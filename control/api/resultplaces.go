@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/campaign"
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
-	"suodi/control/search"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/search"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/campaign"
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

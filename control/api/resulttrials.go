@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"suodi/control/campaign"
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 )
 
 // judgeTrials compares the destinations of splits by their orders.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"suodi/control"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/wasm/abi"
 )

@@ -1,6 +1,6 @@
 package api
 
-import "suodi/control/auth"
+import "suodi/control/access/auth"
 
 // scopeOf maps the id of each operation to what it requires. Missing operations are for admins
 // only, and fail a test.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 )
 
 // right is what an operation must require of a token.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/auth"
-	"suodi/control/qr"
+	"suodi/control/access/auth"
+	"suodi/control/lib/qr"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

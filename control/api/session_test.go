@@ -17,7 +17,7 @@ import (
 	"github.com/maxmind/mmdbwriter/mmdbtype"
 
 	"suodi/control/api"
-	"suodi/control/country"
+	"suodi/control/lib/country"
 )
 
 // cookieIn returns the Cookie header that a browser would send after a response.

@@ -20,13 +20,13 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
-	"suodi/control/campaign"
-	"suodi/control/catalog"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/signin"
+	"suodi/control/access/auth"
+	"suodi/control/access/signin"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

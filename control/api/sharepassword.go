@@ -9,8 +9,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/auth"
-	"suodi/control/signin"
+	"suodi/control/access/auth"
+	"suodi/control/access/signin"
 	"suodi/control/state"
 )
 

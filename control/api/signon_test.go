@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"suodi/control/access/signin/signintest"
 	"suodi/control/api"
-	"suodi/control/sealing"
-	"suodi/control/signin/signintest"
+	"suodi/control/protocol/sealing"
 )
 
 // oneKey is the encryption key of a cluster in memory.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/http"
 
-	"suodi/control/catalog"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -16,15 +16,15 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
-	"suodi/control/campaign"
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/link"
-	"suodi/control/partner"
-	"suodi/control/qr"
-	"suodi/control/sales"
+	"suodi/control/access/auth"
+	"suodi/control/feature/campaigns/campaign"
+	"suodi/control/feature/partners/partner"
+	"suodi/control/lib/qr"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sales"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

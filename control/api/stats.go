@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

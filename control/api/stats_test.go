@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"suodi/control/api"
-	"suodi/control/clicks"
-	"suodi/control/exchange"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 )
 

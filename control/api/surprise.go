@@ -9,7 +9,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

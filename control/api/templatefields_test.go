@@ -3,7 +3,7 @@ package api_test
 import (
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // TestTemplateSharesFields checks that several links can be created from a template with any field

@@ -10,11 +10,11 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"suodi/control/auth"
-	"suodi/control/catalog"
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

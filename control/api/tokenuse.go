@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/cluster"
 	"suodi/control/state"
 	"suodi/control/state/statepb"

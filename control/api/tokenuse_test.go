@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 )
 
 func TestTokenLife(t *testing.T) {

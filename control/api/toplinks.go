@@ -5,11 +5,11 @@ import (
 	"context"
 	"slices"
 
-	"suodi/control/clicks"
-	"suodi/control/clicks/report"
-	"suodi/control/link"
-	"suodi/control/search"
+	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/search"
 	"suodi/raftstore"
 )
 

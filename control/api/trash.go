@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -12,10 +12,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/people"
+	"suodi/control/access/auth"
+	"suodi/control/access/people"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

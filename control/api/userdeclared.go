@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"suodi/control/people"
+	"suodi/control/access/people"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

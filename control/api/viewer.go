@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

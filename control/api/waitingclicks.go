@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 	"suodi/raftstore"
 )
 

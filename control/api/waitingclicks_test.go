@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"suodi/control/api"
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state/statepb"
 )
 

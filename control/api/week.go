@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/calendar"
-	"suodi/control/catalog"
-	"suodi/control/link"
+	"suodi/control/feature/groups/calendar"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 )
 
 // weekBody is a link that has a week, with what is needed to post it.

@@ -10,10 +10,10 @@ import (
 	"net/http"
 	"slices"
 
-	"suodi/control/catalog"
-	"suodi/control/link"
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

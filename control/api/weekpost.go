@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/auth"
-	"suodi/control/catalog"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

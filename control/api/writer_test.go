@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"suodi/control/client"
-	"suodi/control/pipe"
+	"suodi/control/lib/pipe"
 )
 
 // script answers each request with the next of its answers, and then with the last one.

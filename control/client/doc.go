@@ -14,5 +14,5 @@
 // WatchFleet).
 //
 // The package knows nothing of how a control plane works: of the project it may
-// import control/link alone.
+// import control/protocol/link alone.
 package client

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // AcceptInvitationRequest holds the parameters of AcceptInvitation.

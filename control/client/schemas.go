@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 type AcceptInvitationInput struct {

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"suodi/control/clicks"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer/peerpb"
+	"suodi/control/protocol/clicks"
 )
 
 // partOfFile is how much of a file a node returns at once, in bytes.

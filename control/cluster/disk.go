@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/peer"
+	"suodi/control/cluster/peer"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"suodi/control/doctor"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/doctor"
+	"suodi/control/cluster/peer/peerpb"
 )
 
 const (

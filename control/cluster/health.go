@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer/peerpb"
 	"suodi/raftstore"
 )
 

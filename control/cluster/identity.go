@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"suodi/control/cluster/admission"
-	"suodi/control/durable"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/identity/identitypb"
+	"suodi/control/lib/durable"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/identity/identitypb"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

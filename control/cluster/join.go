@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/peer"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer"
+	"suodi/control/cluster/peer/peerpb"
 )
 
 // publishMembership makes the membership in the node's file visible to membership.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"suodi/control/cluster"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer/peerpb"
 	"suodi/raftstore"
 )
 

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/peer"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer"
+	"suodi/control/cluster/peer/peerpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

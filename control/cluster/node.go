@@ -14,11 +14,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 
-	"suodi/control/clicks/details"
-	"suodi/control/feed"
-	"suodi/control/identity"
-	"suodi/control/peer"
+	"suodi/control/cluster/peer"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/identity"
 	"suodi/control/state"
+	"suodi/control/state/details"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

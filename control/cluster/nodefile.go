@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"suodi/control/durable"
+	"suodi/control/lib/durable"
 )
 
 // nodeFileName is the file that marks a data directory as that of a cluster's node. Without it, the

@@ -10,10 +10,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/peer"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer"
+	"suodi/control/cluster/peer/peerpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/peer"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer"
+	"suodi/control/cluster/peer/peerpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

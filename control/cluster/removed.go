@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/peer"
+	"suodi/control/cluster/peer"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 // ErrRemoved says that the node was removed from its cluster. It can never rejoin.

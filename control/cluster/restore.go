@@ -11,8 +11,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"suodi/control/identity"
-	"suodi/control/sealing"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/sealing"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/sealing"
+	"suodi/control/protocol/sealing"
 )
 
 // sealingKeyFile holds the key for secrets that the replicated state stores encrypted, mode 0600.

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 const (

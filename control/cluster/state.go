@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"suodi/control/peer"
+	"suodi/control/cluster/peer"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"suodi/control/cluster"
-	"suodi/control/peer/peerpb"
+	"suodi/control/cluster/peer/peerpb"
 	"suodi/raftstore"
 )
 

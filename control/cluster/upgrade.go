@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/durable"
+	"suodi/control/lib/durable"
 )
 
 // upgradeFileName is the file that records when a node was upgraded to its current program, and

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/auth"
-	"suodi/control/durable"
+	"suodi/control/access/auth"
+	"suodi/control/lib/durable"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"suodi/control/cluster"
-	"suodi/control/feed"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -3,7 +3,7 @@ package leader
 import (
 	"time"
 
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/control/state/statepb"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"suodi/control/cluster"
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/feed"
 	"suodi/control/leader"
+	"suodi/control/protocol/feed"
 	"suodi/control/state/statepb"
 )
 

@@ -13,11 +13,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"suodi/control/clicks"
-	"suodi/control/clicks/collect"
 	"suodi/control/cluster"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/stats/collect"
 	"suodi/control/leader/certificates"
-	"suodi/control/rollout"
+	"suodi/control/protocol/clicks"
 )
 
 // Config configures a Leader; zero means the default.

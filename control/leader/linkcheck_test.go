@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
 	"suodi/control/leader"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/control/state/statetest"

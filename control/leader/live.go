@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/cluster"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"suodi/control/cluster"
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

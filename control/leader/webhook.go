@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"suodi/control/cluster"
-	"suodi/control/dial"
+	"suodi/control/feature/webhooks/webhook"
+	"suodi/control/lib/dial"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
-	"suodi/control/webhook"
 	"suodi/raftstore"
 )
 

@@ -1,7 +1,7 @@
 package state
 
 import (
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

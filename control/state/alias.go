@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
-	"suodi/control/feed"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/feed"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

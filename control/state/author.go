@@ -3,7 +3,7 @@ package state
 import (
 	"cmp"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state/statepb"
 )
 

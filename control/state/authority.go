@@ -6,11 +6,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/identity"
-	"suodi/control/identity/identitypb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/identitypb"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

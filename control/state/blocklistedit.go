@@ -3,8 +3,8 @@ package state
 import (
 	"errors"
 
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

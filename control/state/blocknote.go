@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -3,8 +3,8 @@ package state
 import (
 	"errors"
 
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

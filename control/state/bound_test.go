@@ -7,10 +7,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/clicks"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/auth"
-	"suodi/control/feed"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

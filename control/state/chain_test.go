@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 	"suodi/raftstore"
 )
 

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

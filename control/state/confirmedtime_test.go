@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

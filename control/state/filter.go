@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/feed"
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

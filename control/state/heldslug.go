@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

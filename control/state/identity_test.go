@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feed"
-	"suodi/control/identity"
-	"suodi/control/identity/identitypb"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/identitypb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

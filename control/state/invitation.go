@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

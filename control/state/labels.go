@@ -3,7 +3,7 @@ package state
 import (
 	"encoding/binary"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

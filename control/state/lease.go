@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state/statepb"
 )
 

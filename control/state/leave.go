@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
-	"suodi/control/people"
+	"suodi/control/access/auth"
+	"suodi/control/access/people"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

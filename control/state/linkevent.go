@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

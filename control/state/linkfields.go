@@ -6,7 +6,7 @@ package state
 import (
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"sort"
 
-	"suodi/control/auth"
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -3,7 +3,7 @@ package state_test
 import (
 	"testing"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/control/state/statetest"
 	"suodi/raftstore"

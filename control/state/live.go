@@ -6,7 +6,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/auth"
-	"suodi/control/link"
-	"suodi/control/people"
+	"suodi/control/access/auth"
+	"suodi/control/access/people"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

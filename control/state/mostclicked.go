@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

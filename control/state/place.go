@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"suodi/control/auth"
-	"suodi/control/people"
+	"suodi/control/access/auth"
+	"suodi/control/access/people"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

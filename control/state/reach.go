@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/auth"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

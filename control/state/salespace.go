@@ -3,8 +3,8 @@ package state
 import (
 	"crypto/sha256"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -9,10 +9,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/control/state/statetest"

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"suodi/control/link"
-	"suodi/control/safety"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
 )
 

@@ -1,7 +1,7 @@
 package state
 
 import (
-	"suodi/control/feed"
+	"suodi/control/protocol/feed"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

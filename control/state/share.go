@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/auth"
-	"suodi/control/link"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

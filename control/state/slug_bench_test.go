@@ -13,7 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
 

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

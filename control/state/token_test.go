@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

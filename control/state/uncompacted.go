@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"math"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 	"suodi/raftstore"
 )
 

@@ -3,7 +3,7 @@ package state
 import (
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

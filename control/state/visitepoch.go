@@ -3,7 +3,7 @@ package state
 import (
 	"time"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state/statepb"
 )
 

@@ -7,7 +7,7 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strconv"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // collector reads clicks in the background, aggregates them and stores the sums of each window

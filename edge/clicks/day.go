@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // domain caches the local time of a domain: the next click usually has the same.

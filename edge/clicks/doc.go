@@ -2,7 +2,7 @@
 // the response, and slower work happens in the background: clicks are aggregated and the sums of
 // each time window are sent to the control plane. It must not know how a visit is answered, nor
 // what the control plane does with sums; the messages between them are defined in package
-// control/clicks.
+// control/protocol/clicks.
 //
 // # On disk
 //
@@ -79,7 +79,7 @@
 //	     8    8 number of its first click
 //	    16    8 number of the click after its last one
 //	    24      its sums, compressed (Zstandard, one or more frames), sorted by their heads: each
-//	            as encoded by package control/clicks, preceded by its length as an unsigned
+//	            as encoded by package control/protocol/clicks, preceded by its length as an unsigned
 //	            varint
 //
 // # Progress

@@ -9,7 +9,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 const (

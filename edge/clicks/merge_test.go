@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	shared "suodi/control/clicks"
+	shared "suodi/control/protocol/clicks"
 	"suodi/edge/clicks"
 )
 

@@ -3,8 +3,8 @@ package clicks
 import (
 	"bytes"
 
-	"suodi/control/clicks"
-	"suodi/control/link"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 )
 
 // Origin returns what a click counts for, which its id carries to the destination.

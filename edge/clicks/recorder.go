@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // Config configures a Recorder; zero means the default.

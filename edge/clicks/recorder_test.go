@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	shared "suodi/control/clicks"
+	shared "suodi/control/protocol/clicks"
 	"suodi/edge/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"

@@ -1,6 +1,6 @@
 package clicks
 
-import "suodi/control/clicks"
+import "suodi/control/protocol/clicks"
 
 // maxBlock is the size at which a block of rows ends, in bytes: the control plane writes it at once.
 const maxBlock = 32 << 10

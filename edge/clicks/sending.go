@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // sending is the state of sending merged windows in parts.

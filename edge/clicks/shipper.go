@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	shared "suodi/control/clicks"
+	shared "suodi/control/protocol/clicks"
 	"suodi/edge/clicks"
 )
 

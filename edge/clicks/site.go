@@ -3,7 +3,7 @@ package clicks
 import (
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // Site supplies facts that a click does not contain. Its methods are called in the

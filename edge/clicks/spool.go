@@ -20,7 +20,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 // subject collects the counts of a sum for something other than a link.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	shared "suodi/control/clicks"
-	"suodi/control/link"
+	shared "suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
 	"suodi/edge/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"

@@ -1,6 +1,6 @@
 package clicks
 
-import "suodi/control/clicks"
+import "suodi/control/protocol/clicks"
 
 // texts assigns numbers to the texts of values: a click has a dozen, nearly all of
 // which are known. 0 means no value.

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"slices"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 	"suodi/wasm/visit"
 )
 

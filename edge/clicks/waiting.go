@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"suodi/control/clicks"
+	"suodi/control/protocol/clicks"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	shared "suodi/control/clicks"
+	shared "suodi/control/protocol/clicks"
 	"suodi/edge/clicks"
 	"suodi/wasm/visit"
 )

@@ -23,8 +23,8 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
 )
 
 const (

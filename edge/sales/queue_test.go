@@ -11,8 +11,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/clicks"
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/sales"
 )
 

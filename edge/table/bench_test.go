@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge/table"
 )
 

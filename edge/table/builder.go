@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // maxChanges is the most bytes of changes that are kept before they are compacted: every start

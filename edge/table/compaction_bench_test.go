@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/table"
 )
 

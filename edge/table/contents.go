@@ -3,8 +3,8 @@ package table
 import (
 	"log/slog"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // contents is what the table holds, and its revision. It belongs to the table's

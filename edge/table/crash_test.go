@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/table"
 )
 

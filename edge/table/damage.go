@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // maxDamagedBuckets is how many buckets of a segment may have damaged entries. With more, it is not

@@ -14,9 +14,9 @@ import (
 	"strings"
 	"testing"
 
-	"suodi/control/await"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/edge/table"
 )
 

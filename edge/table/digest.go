@@ -3,8 +3,8 @@ package table
 import (
 	"slices"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // digests are the hashes of all buckets, as package feed defines them.

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // The names in the directory; %016x is a generation.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
+	"suodi/control/lib/await"
 	"suodi/edge/table"
 )
 

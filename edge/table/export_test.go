@@ -1,8 +1,8 @@
 package table
 
 import (
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // WithStep returns the configuration with a function that is called before

@@ -1,6 +1,6 @@
 package table
 
-import "suodi/control/link"
+import "suodi/control/protocol/link"
 
 // A table has gaps after a damaged file held changes of which this machine has no
 // other copy. Which links they changed or deleted is not known, so it serves none

@@ -6,7 +6,7 @@ import (
 	"os"
 	"slices"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // loaded is the table as read from its directory.

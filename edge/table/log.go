@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // The log's format, specified in the package documentation. Changing any of

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // memtable holds recent changes of links in memory: an index over append-only entries in

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/table"
 )
 

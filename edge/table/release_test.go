@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
-	"suodi/control/await"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/table"
 )
 

@@ -8,8 +8,8 @@ import (
 	"io"
 	"slices"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // scan calls yield with every entry of a part of the file, in order, read from

@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // The segment file's format, specified in the package documentation. Changing any

@@ -3,8 +3,8 @@ package table
 import (
 	"maps"
 
-	"suodi/control/feed"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // knowledge is what a layer knows of a key.

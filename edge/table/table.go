@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // Config says how a Table works; zero means the default.

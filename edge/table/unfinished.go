@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // saveEvery is how often a snapshot's progress is saved. A snapshot that takes

@@ -15,7 +15,7 @@ import (
 
 	"suodi/bench"
 	"suodi/control/client"
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 )
 
 // tokenFile is the token file of a control plane that was started in this folder.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // phrases has one clause per line, with its translation after a tab. {} stands for a value, in the

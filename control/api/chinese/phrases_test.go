@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"suodi/control/api/chinese"
-	"suodi/control/datetime"
+	"suodi/control/lib/datetime"
 )
 
 // verb matches verbs of package fmt.

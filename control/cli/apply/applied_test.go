@@ -10,7 +10,7 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // declare reads a declaration from a file, for a domain that allows tel links.

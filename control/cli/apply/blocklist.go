@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"suodi/control/list"
-	"suodi/control/safety"
+	"suodi/control/protocol/list"
+	"suodi/control/protocol/safety"
 )
 
 // blocklistKind is the kind of block lists, whose entries are texts of their own.

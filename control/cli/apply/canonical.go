@@ -3,7 +3,7 @@ package apply
 import (
 	"encoding/json"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // differences returns the declared fields whose values differ from the current ones. Fields

@@ -18,7 +18,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"suodi/control/cli/command"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/wasm/guest"
 )
 

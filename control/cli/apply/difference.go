@@ -12,7 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"suodi/control/cli/output"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // difference is a field whose value differs from the declared one.

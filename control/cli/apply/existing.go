@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"suodi/control/client"
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/exchange"
 )
 
 // manyLinks is the number of declared links from which all links of their domain are

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // apiDescription is the part of the OpenAPI document that tells which fields

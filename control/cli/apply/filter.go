@@ -10,7 +10,7 @@ import (
 	"suodi/control/cli/filters"
 	"suodi/control/cli/platforms"
 	"suodi/control/client"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
 	"suodi/wasm/visit"
 )
 

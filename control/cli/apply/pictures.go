@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // keepPictures keeps the current pictures of a week's declared entries. Pictures are set in the

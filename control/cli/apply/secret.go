@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/client"
 )
 

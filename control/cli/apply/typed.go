@@ -14,8 +14,8 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"suodi/control/datetime"
-	"suodi/control/link"
+	"suodi/control/lib/datetime"
+	"suodi/control/protocol/link"
 )
 
 // typing restores values that YAML does not read as their field's type: for YAML, 007

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // TestTyped checks that values have their fields' types, not those that YAML infers.

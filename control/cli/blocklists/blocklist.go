@@ -14,7 +14,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/safety"
+	"suodi/control/protocol/safety"
 )
 
 // Command returns the command blocklist.

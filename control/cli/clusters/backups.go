@@ -17,11 +17,11 @@ import (
 	"filippo.io/age"
 	"github.com/spf13/cobra"
 
-	"suodi/control/backup"
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/cluster"
+	"suodi/control/cluster/backup"
 )
 
 // backups are those of a store, as the flags name them.

@@ -20,7 +20,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 )
 
 // DefaultAddr is the URL of the control plane's API by default.

@@ -8,7 +8,7 @@ import (
 
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // Domains holds the domains that links can be on.

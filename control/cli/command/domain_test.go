@@ -3,7 +3,7 @@ package command
 import (
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 func TestParseName(t *testing.T) {

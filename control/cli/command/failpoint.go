@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"suodi/control/cli/usage"
-	"suodi/control/failpoint"
+	"suodi/control/lib/failpoint"
 )
 
 // Failpoints returns the faults that tests inject into a process: those named in

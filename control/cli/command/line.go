@@ -3,8 +3,8 @@ package command
 import (
 	"sync"
 
-	"suodi/control/buildinfo"
 	"suodi/control/cli/output"
+	"suodi/control/lib/buildinfo"
 )
 
 // Line is the command line being run.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // TimeZones returns a function that returns the time zone of a domain, UTC if it

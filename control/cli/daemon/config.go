@@ -13,12 +13,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"suodi/control/auth"
-	"suodi/control/backup"
+	"suodi/control/access/auth"
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
-	"suodi/control/configfile"
-	"suodi/control/logging"
+	"suodi/control/cluster/backup"
+	"suodi/control/lib/configfile"
+	"suodi/control/lib/logging"
 )
 
 // setting is one configuration key of the daemon, which is also a flag.

@@ -15,7 +15,7 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
-	"suodi/control/configfile"
+	"suodi/control/lib/configfile"
 )
 
 // ConfigCommand returns the command config.

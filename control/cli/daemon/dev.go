@@ -23,8 +23,8 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
-	"suodi/control/logging"
+	"suodi/control/lib/logging"
+	"suodi/control/protocol/link"
 )
 
 const (

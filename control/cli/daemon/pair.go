@@ -7,8 +7,8 @@ import (
 
 	"suodi/control"
 	"suodi/control/cli/command"
-	"suodi/control/configfile"
-	"suodi/control/logging"
+	"suodi/control/lib/configfile"
+	"suodi/control/lib/logging"
 )
 
 // Pair is a control node in this process and an edge below it, each run by its

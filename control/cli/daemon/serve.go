@@ -18,16 +18,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"suodi/control"
-	"suodi/control/auth"
-	"suodi/control/backup"
+	"suodi/control/access/auth"
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
 	"suodi/control/cluster"
-	"suodi/control/configfile"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/logging"
-	"suodi/control/supervisor"
+	"suodi/control/cluster/backup"
+	"suodi/control/lib/configfile"
+	"suodi/control/lib/logging"
+	"suodi/control/lib/supervisor"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
 )
 
 // ServeCommand returns the command serve.

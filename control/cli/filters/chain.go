@@ -12,7 +12,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 func chainCommand(c *command.Line) *cobra.Command {

@@ -13,7 +13,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
 	"suodi/wasm/guest"
 	"suodi/wasm/rules"
 )

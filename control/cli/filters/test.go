@@ -11,7 +11,7 @@ import (
 	"suodi/control/cli/platforms"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/rollout"
+	"suodi/control/feature/filters/rollout"
 	"suodi/wasm/rules"
 	"suodi/wasm/visit"
 )

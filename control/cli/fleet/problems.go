@@ -6,7 +6,7 @@ import (
 
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/doctor"
+	"suodi/control/cluster/doctor"
 )
 
 // Problems lists what needs attention in a fleet.

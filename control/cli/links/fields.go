@@ -15,7 +15,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // extraFlags are the flags of optional fields. An empty value removes the

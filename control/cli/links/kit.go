@@ -14,7 +14,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/kit"
+	"suodi/control/feature/kits/kit"
 )
 
 func useKitCommand(c *command.Line) *cobra.Command {

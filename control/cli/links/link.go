@@ -14,7 +14,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // suspicion describes what is suspicious about the destination's host; "" for

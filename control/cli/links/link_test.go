@@ -3,7 +3,7 @@ package links
 import (
 	"testing"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // TestIdlePlaceholder checks that placeholders which are never replaced are detected.

@@ -11,8 +11,8 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/datetime"
-	"suodi/control/link"
+	"suodi/control/lib/datetime"
+	"suodi/control/protocol/link"
 )
 
 // local is a flag's value with times that have no time zone. They are in that of the

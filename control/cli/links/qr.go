@@ -17,7 +17,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
 )
 
 // QRCommand returns the command qr.

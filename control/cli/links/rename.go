@@ -8,7 +8,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 func renameCommand(c *command.Line) *cobra.Command {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"suodi/control/cli/usage"
-	"suodi/control/datetime"
-	"suodi/control/link"
+	"suodi/control/lib/datetime"
+	"suodi/control/protocol/link"
 )
 
 // routeForm is the syntax of --route.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 func TestParseRoute(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"suodi/control/cli/usage"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // editable returns the types of the fields that can be changed, and their names

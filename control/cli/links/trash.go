@@ -15,7 +15,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // TrashPath is the path of the API for links in the trash.

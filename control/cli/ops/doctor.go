@@ -21,9 +21,9 @@ import (
 	"suodi/control/cli/usage"
 	"suodi/control/client"
 	"suodi/control/cluster"
-	machine "suodi/control/doctor"
-	"suodi/control/domaincheck"
-	"suodi/control/link"
+	machine "suodi/control/cluster/doctor"
+	"suodi/control/feature/domains/domaincheck"
+	"suodi/control/protocol/link"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"suodi/control/durable"
+	"suodi/control/lib/durable"
 )
 
 // OpenFile opens a file that the user asked for to write it in place, as a shell's > does. A new one

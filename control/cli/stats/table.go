@@ -12,7 +12,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/exchange"
 )
 
 // valueWidth is how much of a value is shown, in columns.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"suodi/control/auth"
+	"suodi/control/access/auth"
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"

@@ -16,7 +16,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/exchange"
 )
 
 // ExportCommand returns the command export.

@@ -20,7 +20,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/exchange"
+	"suodi/control/feature/transfer/exchange"
 )
 
 // importTries is how many times an import is sent when the connection is lost.

@@ -17,9 +17,9 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
-	"suodi/control/exchange"
-	"suodi/control/exchange/pull"
-	"suodi/control/link"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/feature/transfer/exchange/pull"
+	"suodi/control/protocol/link"
 )
 
 // pulling is an import from another service. The service's pages are stored in a

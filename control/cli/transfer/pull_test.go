@@ -12,7 +12,7 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
-	"suodi/control/exchange/pull"
+	"suodi/control/feature/transfer/exchange/pull"
 )
 
 // TestClusterPullAgain checks that a second pull only replaces the data of the first one when the service

@@ -19,9 +19,9 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
-	"suodi/control/exchange"
-	"suodi/control/exchange/compare"
-	"suodi/control/link"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/feature/transfer/exchange/compare"
+	"suodi/control/protocol/link"
 )
 
 const (

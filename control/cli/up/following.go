@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"suodi/control/configfile"
-	"suodi/control/identity"
+	"suodi/control/lib/configfile"
+	"suodi/control/protocol/identity"
 )
 
 // followWait is how long the edge may take to follow the control node: it may renew its certificate

@@ -7,7 +7,7 @@ import (
 
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/qr"
+	"suodi/control/lib/qr"
 )
 
 // invitationLife is how long a sign-in URL is valid, in seconds.

@@ -18,8 +18,8 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/configfile"
-	"suodi/control/feed"
+	"suodi/control/lib/configfile"
+	"suodi/control/protocol/feed"
 )
 
 // machineInvitationLife is how long an invitation of a machine is valid, in

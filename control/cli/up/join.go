@@ -18,9 +18,9 @@ import (
 	"suodi/control/cli/usage"
 	"suodi/control/client"
 	"suodi/control/cluster"
-	"suodi/control/configfile"
-	"suodi/control/durable"
-	"suodi/control/identity"
+	"suodi/control/lib/configfile"
+	"suodi/control/lib/durable"
+	"suodi/control/protocol/identity"
 )
 
 // memberWait is how long a new node may take to catch up and hear from the leader.

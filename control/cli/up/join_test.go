@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"suodi/control/cluster"
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 )
 
 // TestCheckInvitation checks that incomplete invitations are rejected, and that a node of

@@ -6,8 +6,8 @@ import (
 
 	"suodi/control/cli/daemon"
 	"suodi/control/client"
-	"suodi/control/configfile"
-	"suodi/control/feed"
+	"suodi/control/lib/configfile"
+	"suodi/control/protocol/feed"
 )
 
 // registerDomain registers the domain and sets its base URL to the one that visitors reach. Later

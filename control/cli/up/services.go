@@ -12,9 +12,9 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/daemon"
-	"suodi/control/configfile"
-	"suodi/control/durable"
-	"suodi/control/identity"
+	"suodi/control/lib/configfile"
+	"suodi/control/lib/durable"
+	"suodi/control/protocol/identity"
 )
 
 // machine runs both daemons.

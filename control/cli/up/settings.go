@@ -9,7 +9,7 @@ import (
 	"suodi/control/cli/daemon"
 	"suodi/control/cli/usage"
 	"suodi/control/cluster"
-	"suodi/control/configfile"
+	"suodi/control/lib/configfile"
 )
 
 // adopt takes values without a flag from the configuration files, so that manual settings

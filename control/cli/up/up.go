@@ -17,8 +17,8 @@ import (
 	"suodi/control/cli/daemon"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/configfile"
-	"suodi/control/link"
+	"suodi/control/lib/configfile"
+	"suodi/control/protocol/link"
 )
 
 // up is one run of the command.

@@ -15,8 +15,8 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/configfile"
-	"suodi/control/identity"
+	"suodi/control/lib/configfile"
+	"suodi/control/protocol/identity"
 	"suodi/control/state/statepb"
 	"suodi/control/state/statetest"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // Error reports a wrong command line.

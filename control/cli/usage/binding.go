@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"suodi/control/cli/output"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 // ParseBindings parses the values of a flag, NAME or NAME={…}. Empty ones are

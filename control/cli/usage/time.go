@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"suodi/control/datetime"
+	"suodi/control/lib/datetime"
 )
 
 // Day is a day of 24 hours.

@@ -6,7 +6,7 @@ import (
 )
 
 // renamed maps schemas to Go types where the schema's name is too vague or the type is
-// written by hand, in package client or control/link.
+// written by hand, in package client or control/protocol/link.
 var renamed = map[string]string{
 	"ErrorModel": "Problem", "ErrorDetail": "FieldError",
 	"Binding": "link.Binding", "LinkRoute": "link.Route", "When": "link.When", "Split": "link.Split", "Share": "link.Share", "Quota": "link.Quota",

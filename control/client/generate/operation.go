@@ -71,7 +71,7 @@ func generate(api *document) (map[string]string, error) {
 		return nil, err
 	}
 	slices.Sort(methods)
-	imports := "import (\n\"context\"\n\"io\"\n\"iter\"\n\"net/http\"\n\"net/url\"\n\"strconv\"\n\"time\"\n\n\"suodi/control/link\"\n)\n\n"
+	imports := "import (\n\"context\"\n\"io\"\n\"iter\"\n\"net/http\"\n\"net/url\"\n\"strconv\"\n\"time\"\n\n\"suodi/control/protocol/link\"\n)\n\n"
 	return map[string]string{"schemas.go": types, "operations.go": head + imports + strings.Join(methods, "\n")}, nil
 }
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"suodi/control/cluster/admission"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

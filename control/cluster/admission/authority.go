@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/link"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

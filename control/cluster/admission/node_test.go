@@ -17,9 +17,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/cluster/admission"
-	"suodi/control/identity"
-	"suodi/control/identity/enroll"
-	"suodi/control/identity/identitypb"
+	"suodi/control/protocol/identity"
+	"suodi/control/protocol/identity/enroll"
+	"suodi/control/protocol/identity/identitypb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

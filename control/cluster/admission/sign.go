@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"sync/atomic"
 
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

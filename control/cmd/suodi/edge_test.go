@@ -15,9 +15,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control"
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )

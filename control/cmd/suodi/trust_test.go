@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"suodi/control/cli"
-	"suodi/control/identity"
+	"suodi/control/protocol/identity"
 )
 
 // TestClusterTrust checks which certificates the command line trusts, and the advice

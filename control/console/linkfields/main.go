@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 )
 
 func main() {

@@ -15,9 +15,9 @@ import (
 
 	"github.com/mholt/acmez/v3/acme"
 
-	"suodi/control/feed"
-	"suodi/control/link"
-	"suodi/control/sealing"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sealing"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/mholt/acmez/v3"
 	"github.com/mholt/acmez/v3/acme"
 
-	"suodi/control/feed/feedpb"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -9,10 +9,10 @@ import (
 
 	"github.com/mholt/acmez/v3/acme"
 
-	"suodi/control/await"
-	"suodi/control/feed"
 	"suodi/control/leader/certificates/acmetest"
-	"suodi/control/link"
+	"suodi/control/lib/await"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

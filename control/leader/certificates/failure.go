@@ -11,7 +11,7 @@ import (
 
 	"github.com/mholt/acmez/v3/acme"
 
-	"suodi/control/retryafter"
+	"suodi/control/lib/retryafter"
 	"suodi/control/state"
 )
 

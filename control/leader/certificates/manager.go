@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"suodi/control/feed"
-	"suodi/control/link"
-	"suodi/control/sealing"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/sealing"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

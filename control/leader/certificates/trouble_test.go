@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"suodi/control/await"
 	"suodi/control/leader/certificates/acmetest"
+	"suodi/control/lib/await"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/control/state/statetest"

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"suodi/control/leader/linkcheck"
-	"suodi/control/link"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )

@@ -10,9 +10,9 @@ import (
 	"syscall"
 	"time"
 
-	"suodi/control/dial"
-	"suodi/control/link"
-	"suodi/control/retryafter"
+	"suodi/control/lib/dial"
+	"suodi/control/lib/retryafter"
+	"suodi/control/protocol/link"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
-	feedpb "suodi/control/feed/feedpb"
+	feedpb "suodi/control/protocol/feed/feedpb"
 	sync "sync"
 	unsafe "unsafe"
 )
@@ -18235,7 +18235,7 @@ var File_state_statepb_state_proto protoreflect.FileDescriptor
 
 const file_state_statepb_state_proto_rawDesc = "" +
 	"\n" +
-	"\x19state/statepb/state.proto\x12\x0esuodi.state.v1\x1a\x16feed/feedpb/feed.proto\"\xb8\x02\n" +
+	"\x19state/statepb/state.proto\x12\x0esuodi.state.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"\xb8\x02\n" +
 	"\aCommand\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x12\x14\n" +
 	"\x05actor\x18\x02 \x01(\tR\x05actor\x12=\n" +

@@ -8,8 +8,8 @@ import (
 
 	iradix "github.com/hashicorp/go-immutable-radix"
 
-	"suodi/control/auth"
-	"suodi/control/feed"
+	"suodi/control/access/auth"
+	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/wasm/filters"

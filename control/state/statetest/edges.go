@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/grpc"
 
-	"suodi/control/feed"
-	"suodi/control/feed/feedpb"
-	"suodi/control/link"
-	"suodi/control/pipe"
+	"suodi/control/lib/pipe"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 )
 

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"suodi/control/link"
-	"suodi/control/peer"
+	"suodi/control/cluster/peer"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/control/state/statetest"

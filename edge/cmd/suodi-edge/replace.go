@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"slices"
 
-	"suodi/control/supervisor"
+	"suodi/control/lib/supervisor"
 )
 
 // replacement starts a new process that takes over from this one, with the program and

@@ -14,9 +14,9 @@ import (
 	"syscall"
 	"time"
 
-	"suodi/control/buildinfo"
-	"suodi/control/logging"
-	"suodi/control/supervisor"
+	"suodi/control/lib/buildinfo"
+	"suodi/control/lib/logging"
+	"suodi/control/lib/supervisor"
 	"suodi/edge"
 )
 

@@ -15,10 +15,10 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/buildinfo"
-	"suodi/control/configfile"
-	"suodi/control/failpoint"
-	"suodi/control/logging"
+	"suodi/control/lib/buildinfo"
+	"suodi/control/lib/configfile"
+	"suodi/control/lib/failpoint"
+	"suodi/control/lib/logging"
 	"suodi/edge"
 	"suodi/edge/cert"
 )

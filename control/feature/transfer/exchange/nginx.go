@@ -1,0 +1,223 @@
+package exchange
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"suodi/control/protocol/link"
+)
+
+// nginxBlocks is a source of the redirects of an nginx configuration: the directives return and rewrite, and the
+// entries of maps. A record has the words of a directive on a line each, after those of each block around it, with an
+// empty line between them.
+type nginxBlocks struct {
+	from    *framer
+	line    uint64
+	rest    string     // of the line
+	blocks  [][]string // open ones, the outermost first
+	nesting nesting
+	host    string   // the server's name
+	others  []string // its further names
+}
+
+// nginxDirective matches a redirect in an nginx configuration.
+var nginxDirective = regexp.MustCompile(`(?m)^\s*(?:server\s*\{|location\s[^{\n]*\{|rewrite\s.*;|return\s+\d*.*;)`)
+
+func (s *nginxBlocks) next() (Record, error) {
+	var words []string
+	size := 0 // of the directive, including words that were not kept
+	for {
+		s.rest = strings.TrimSpace(s.rest)
+		if s.rest == "" || s.rest[0] == '#' {
+			data, line, err, end := s.from.next()
+			if end != nil && (!errors.Is(end, io.EOF) || len(words) == 0) {
+				return Record{}, end
+			}
+			if end != nil {
+				err = errors.New("has no semicolon at the end")
+				line = int64(s.line)
+			}
+			if s.line = uint64(line); err != nil {
+				return Record{Number: s.line, err: err}, nil
+			}
+			s.rest = string(data)
+			continue
+		}
+		switch s.rest[0] {
+		case '{':
+			if len(words) > 0 && words[0] == "server" {
+				s.host, s.others = "", nil
+			}
+			if err := s.nesting.enter(size); err != nil {
+				return Record{}, err
+			}
+			s.rest, s.blocks, words, size = s.rest[1:], append(s.blocks, words), nil, 0
+		case '}':
+			s.nesting.leave()
+			s.rest, s.blocks, words, size = s.rest[1:], s.blocks[:max(0, len(s.blocks)-1)], nil, 0
+			if len(s.blocks) == 0 {
+				s.host, s.others = "", nil
+			}
+		case ';':
+			s.rest = s.rest[1:]
+			record, ok := s.record(words)
+			if ok && size > MaxRecord {
+				return Record{Number: s.line, err: errTooLong}, nil
+			}
+			if ok {
+				return record, nil
+			}
+			words, size = nil, 0
+		default:
+			word := s.word()
+			size += len(word) + 1
+			if len(words) == 0 || size <= MaxRecord {
+				words = append(words, word)
+			}
+		}
+	}
+}
+
+// word takes the next word from the line. It is a copy, which does not keep the line in memory.
+func (s *nginxBlocks) word() string {
+	var word string
+	end := strings.IndexAny(s.rest, " \t;{}")
+	quoted := s.rest[0] == '"' || s.rest[0] == '\''
+	if end > 0 && !quoted && s.rest[0] != '$' && !strings.HasPrefix(s.rest[end-1:], "${") { // as in location /a{
+		word, s.rest = s.rest[:end], s.rest[end:]
+	} else {
+		word, s.rest = nginxWord(s.rest)
+	}
+	return strings.Clone(strings.ReplaceAll(word, "\n", " "))
+}
+
+// record returns a directive's record; ok is false if it has nothing to do with redirects.
+func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
+	if len(words) == 0 {
+		return Record{}, false
+	}
+	inMap := len(s.blocks) > 0 && len(s.blocks[len(s.blocks)-1]) > 0 && s.blocks[len(s.blocks)-1][0] == "map"
+	if words[0] == "server_name" && len(words) > 1 {
+		s.host, s.others = siteOf(words[1]), words[2:]
+	}
+	if !inMap && words[0] != "return" && words[0] != "rewrite" {
+		return Record{}, false
+	}
+	parts := []string{strings.Join(append([]string{s.host}, s.others...), " ")}
+	for _, block := range s.blocks {
+		if len(block) > 0 && !slices.Contains([]string{"http", "server"}, block[0]) {
+			parts = append(parts, strings.Join(block, "\n"))
+		}
+	}
+	parts = append(parts, strings.Join(words, "\n"))
+	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n"))}, true
+}
+
+// parseNginxBlock parses a record of nginxBlocks.
+func parseNginxBlock(row *Row, text string) (ok bool, err error) {
+	parts := strings.Split(text, "\n\n")
+	host, blocks, words := parts[0], parts[1:len(parts)-1], strings.Split(parts[len(parts)-1], "\n")
+	setSiteOf(row, host)
+	within := []string{"location", "/"}
+	if len(blocks) > 0 {
+		within = strings.Split(blocks[0], "\n")
+	}
+	switch {
+	case within[0] == "map":
+		return parseMapEntry(row, words[0], strings.Join(words[1:], " "))
+	case len(blocks) > 1 || within[0] != "location" || len(within) < 2:
+		return true, fmt.Errorf("is inside %.60s, so it may not apply to all visitors; move it outside if it does, or create the link by hand",
+			strings.ReplaceAll(blocks[len(blocks)-1], "\n", " "))
+	case words[0] == "rewrite":
+		if within[1] != "/" {
+			return true, fmt.Errorf("is inside location %.60s; move it out of the location if it applies to all paths", strings.Join(within[1:], " "))
+		}
+		return true, parseNginxRewrite(row, words[1:])
+	}
+	row.ordered, row.Link.Status = byLocation, 302
+	if words = words[1:]; len(words) == 2 {
+		status, err := strconv.Atoi(words[0])
+		if words = words[1:]; err != nil || status < 300 || status > 399 {
+			return true, errNoRedirect
+		}
+		setRedirectStatus(row, status)
+	}
+	if len(words) != 1 || isNumber(words[0]) {
+		return true, errNoRedirect
+	}
+	row.Link.URL = words[0]
+	return true, setLocation(row, within[1:])
+}
+
+func isNumber(word string) bool {
+	_, err := strconv.Atoi(word)
+	return err == nil
+}
+
+// parseNginxRewrite parses the arguments of rewrite: a regular expression, a destination, a flag.
+func parseNginxRewrite(row *Row, words []string) error {
+	if len(words) < 2 {
+		return errNoRule
+	}
+	row.ordered, row.Link.Status = byRewrite, 302
+	switch last := words[len(words)-1]; {
+	case len(words) == 3 && last == "permanent":
+		row.Link.Status = 301
+	case len(words) == 3 && last == "redirect":
+	case !isURL(words[1]) && !strings.HasPrefix(words[1], "$scheme"):
+		return errStays
+	}
+	to, drops := strings.CutSuffix(words[1], "?")
+	if row.Link.URL = strings.Replace(to, "$scheme:", "https:", 1); !drops {
+		row.Link.Forward.Query = "append"
+	}
+	return setPattern(row, words[0])
+}
+
+// setLocation sets the slug from the arguments of a location, all of which leads to the link's URL.
+func setLocation(row *Row, location []string) error {
+	to := strings.Replace(row.Link.URL, "$scheme:", "https:", 1)
+	for _, query := range []string{"$is_args$args", "?$args", "?$query_string"} {
+		if base, passes := strings.CutSuffix(to, query); passes {
+			to, row.Link.Forward.Query = base, "append"
+		}
+	}
+	kind, path := "", location[0]
+	if len(location) > 1 {
+		kind, path = location[0], location[1]
+	}
+	row.Link.URL = to
+	if kind == "~" || kind == "~*" {
+		if kind == "~*" {
+			row.lose("location", ignoresCase)
+		}
+		return setPattern(row, path)
+	}
+	to, whole := strings.CutSuffix(to, "$request_uri")
+	if whole {
+		row.Link.Forward.Query = "append"
+	} else {
+		to, whole = strings.CutSuffix(to, "$uri")
+	}
+	if strings.Contains(to, "$") {
+		return errVariable
+	}
+	row.Link.URL = strings.ReplaceAll(to, link.Placeholder, "%25s")
+	if whole {
+		row.Link.URL += path
+	}
+	if kind == "=" {
+		return setRulePath(row, path)
+	}
+	if row.Link.Forward.Fixed = !whole; strings.HasSuffix(path, "/") {
+		return prefix(row, path)
+	}
+	row.Link.Forward.Path = true
+	row.lose("location", sameLetters)
+	return setRulePath(row, path)
+}

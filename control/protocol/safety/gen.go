@@ -1,0 +1,3 @@
+package safety
+
+//go:generate go -C ../../../.tools run ./confusables ../control/protocol/safety/confusabletable.go
