@@ -27,7 +27,9 @@
 		void session.begin();
 		if (session.wasSignedIn) {
 			// Load the page while the session is being read. Shell reports errors.
-			void pageAt(location.pathname)?.page.load().catch(() => undefined);
+			void pageAt(location.pathname)
+				?.page.load()
+				.catch(() => undefined);
 		}
 	});
 	$effect(() => {

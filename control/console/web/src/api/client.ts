@@ -21,13 +21,17 @@ const watch: Middleware = {
 	},
 	onResponse({ response, request }) {
 		network.answered();
-		const shown = response.headers.has('Suodi-Example') || (example.shown && (!response.ok || /\/v1\/(example|sessions)/.test(request.url)));
-		if (example.shown && !shown) { // it has ended, but the page still has its links
+		const shown =
+			response.headers.has('Suodi-Example') ||
+			(example.shown && (!response.ok || /\/v1\/(example|sessions)/.test(request.url)));
+		if (example.shown && !shown) {
+			// it has ended, but the page still has its links
 			location.replace('/');
 		}
 		example.shown = shown;
 		// 401 may mean that a password in the request was wrong: the old one beside a new one, or that of a shared page.
-		const proves = (request.method === 'PATCH' && request.url.endsWith('/v1/me')) || request.url.endsWith('/v1/shares/read');
+		const proves =
+			(request.method === 'PATCH' && request.url.endsWith('/v1/me')) || request.url.endsWith('/v1/shares/read');
 		if (response.status === 401 && !request.headers.has('Authorization') && !proves) {
 			session.ended();
 		}

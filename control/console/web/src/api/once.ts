@@ -28,7 +28,11 @@ function changeOf({ method, url }: Request): Change {
 	if (!ofLinks.includes(kind)) {
 		return { method, kind, name: names[0] ?? '' };
 	}
-	return { method, kind: kind === 'edits' ? kind : 'links', name: kind !== 'edits' && names.length > 1 ? names.slice(0, 2).join('/') : '' };
+	return {
+		method,
+		kind: kind === 'edits' ? kind : 'links',
+		name: kind !== 'edits' && names.length > 1 ? names.slice(0, 2).join('/') : '',
+	};
 }
 
 /** Whether a change can have altered the result of an earlier one. */
@@ -55,9 +59,12 @@ export const once: Middleware = {
 		if (!key) {
 			return;
 		}
-		const what = [request.method, request.url, request.headers.get('If-Match'), await request.clone().text()].join('\n');
+		const what = [request.method, request.url, request.headers.get('If-Match'), await request.clone().text()].join(
+			'\n',
+		);
 		const first = unanswered.get(what);
-		const now = first && Date.now() - first.at < lifetime ? first : { key, change: changeOf(request), at: Date.now() };
+		const now =
+			first && Date.now() - first.at < lifetime ? first : { key, change: changeOf(request), at: Date.now() };
 		request.headers.set(header, now.key);
 		unanswered.set(what, now);
 		asked.set(request, what);

@@ -20,7 +20,9 @@ export function errorMessage(error: unknown): string {
 		return common().signedOut;
 	}
 	if (problem?.status === 403) {
-		return session.me?.kind === 'user' ? sentence(problem.detail ?? common().notYours) : `${common().forbidden} ${problem.detail ?? ''}`;
+		return session.me?.kind === 'user'
+			? sentence(problem.detail ?? common().notYours)
+			: `${common().forbidden} ${problem.detail ?? ''}`;
 	}
 	if (problem?.status === 412) {
 		return common().changed;
@@ -49,7 +51,8 @@ export const onlyAt = (error: unknown, fields: string[]): boolean => {
 
 /** Whether something is wrong with a field or one of its parts. */
 export const hasError = (error: unknown, field: string): boolean =>
-	(error as Problem | undefined)?.errors?.some((e) => new RegExp(`^body\\.${field}\\b`).test(e.location ?? '')) ?? false;
+	(error as Problem | undefined)?.errors?.some((e) => new RegExp(`^body\\.${field}\\b`).test(e.location ?? '')) ??
+	false;
 
 /** The link does not exist, but its slug is reserved: it is in the trash. */
 export const isSlugReserved = (error: unknown): boolean => (error as Problem | undefined)?.type === slugReserved;

@@ -4,7 +4,9 @@ export const settle = <T extends object>(asked: Promise<T>): Promise<T | { data:
 	asked.then(
 		(answer) => {
 			const { response, error } = answer as { response?: Response; error?: unknown };
-			return response?.ok === false && typeof error !== 'object' ? { ...answer, data: undefined, error: {} } : answer;
+			return response?.ok === false && typeof error !== 'object'
+				? { ...answer, data: undefined, error: {} }
+				: answer;
 		},
 		(error: unknown) => ({ data: undefined, error: error ?? {} }),
 	);

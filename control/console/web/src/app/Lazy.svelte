@@ -10,7 +10,11 @@
 	type Named = { [Name in keyof Props as string extends Name ? never : Name]: Props[Name] };
 
 	/** A part of the console that is loaded when it is needed. within: it is part of a page, which shows no placeholder for it. The other properties are its own. */
-	let { load, within = false, ...rest }: { load: () => Promise<{ default: Component<Props> }>; within?: boolean } & Named = $props();
+	let {
+		load,
+		within = false,
+		...rest
+	}: { load: () => Promise<{ default: Component<Props> }>; within?: boolean } & Named = $props();
 </script>
 
 {#await network.load(load)}
@@ -18,5 +22,7 @@
 {:then loaded}
 	<loaded.default {...rest as unknown as Props} />
 {:catch}
-	<Empty whole={!within} title={common().unreachable}><Button onclick={() => location.reload()}>{common().again}</Button></Empty>
+	<Empty whole={!within} title={common().unreachable}>
+		<Button onclick={() => location.reload()}>{common().again}</Button>
+	</Empty>
 {/await}

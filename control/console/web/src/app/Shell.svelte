@@ -21,10 +21,18 @@
 	const mayUse = (page: Page) => session.may(...page.may);
 	const admin = $derived(pages.filter((page) => page.part && mayUse(page)));
 	/** Whether there are groups, as of the last visit; undefined: this browser does not know yet. */
-	let groups: boolean | undefined = $state(({ yes: true, no: false } as Record<string, boolean>)[localStorage.getItem('groups') ?? '']);
+	let groups: boolean | undefined = $state(
+		({ yes: true, no: false } as Record<string, boolean>)[localStorage.getItem('groups') ?? ''],
+	);
 	const known = $derived(groups !== undefined);
 	const shown = $derived([
-		...pages.filter((page) => page.name && mayUse(page) && (page.name !== 'today' || groups) && (page.name !== 'customers' || session.me?.has_customers)),
+		...pages.filter(
+			(page) =>
+				page.name &&
+				mayUse(page) &&
+				(page.name !== 'today' || groups) &&
+				(page.name !== 'customers' || session.me?.has_customers),
+		),
 		...admin.slice(0, 1).map((page): Page => ({ ...page, name: 'admin', icon: 'settings' })),
 	]);
 	/** / is the first page of the menu: today's work, a new link without groups, or what the user may do. It stays while
@@ -44,7 +52,9 @@
 	}
 	const part = $derived(admin.find((page) => route.path.startsWith(page.path)));
 	/** The navigation entry that the page belongs to, if any. */
-	const section = $derived(here?.page.name ?? (part ? 'admin' : pages.find((p) => p.name && route.path.startsWith(p.path))?.name));
+	const section = $derived(
+		here?.page.name ?? (part ? 'admin' : pages.find((p) => p.name && route.path.startsWith(p.path))?.name),
+	);
 
 	$effect(() => {
 		if (!session.may('list-care')) {
@@ -63,17 +73,25 @@
 	$effect(() => {
 		if (route.path !== asked && session.may('get-tiers') && !session.me?.has_customers) {
 			asked = route.path;
-			void settle(api.GET('/v1/me')).then(({ data }) => data?.has_customers && session.me && (session.me = { ...session.me, has_customers: true }));
+			void settle(api.GET('/v1/me')).then(
+				({ data }) =>
+					data?.has_customers && session.me && (session.me = { ...session.me, has_customers: true }),
+			);
 		}
 	});
 	/** Domains in whose time nobody has decided to count. */
-	const timeless = $derived(example.shown || Intl.DateTimeFormat().resolvedOptions().timeZone === 'UTC' || !session.may('update-domain') ? undefined : catalog.domains.find((d) => !d.time_zone));
+	const timeless = $derived(
+		example.shown || Intl.DateTimeFormat().resolvedOptions().timeZone === 'UTC' || !session.may('update-domain')
+			? undefined
+			: catalog.domains.find((d) => !d.time_zone),
+	);
 	$effect(() => {
 		if (session.may('update-domain')) {
 			catalog.load();
 		}
 	});
-	if (untrack(() => route.query.has('example'))) { // as suodi dev --example opens it
+	if (untrack(() => route.query.has('example'))) {
+		// as suodi dev --example opens it
 		void example.show(true);
 	}
 	$effect(() => {
@@ -81,16 +99,35 @@
 	});
 </script>
 
-<a class="skip" href="#main" onclick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>{common().skip}</a>
+<a
+	class="skip"
+	href="#main"
+	onclick={(event) => {
+		event.preventDefault();
+		document.getElementById('main')?.focus();
+	}}
+>
+	{common().skip}
+</a>
 {#if example.shown}
-	<div class="example" role="status"><span><strong>{common().example}</strong> <span class="how">{common().exampleHow}</span></span><Button onclick={() => example.show(false)}>{common().exampleEnd}</Button></div>
+	<div class="example" role="status">
+		<span><strong>{common().example}</strong> <span class="how">{common().exampleHow}</span></span><Button
+			onclick={() => example.show(false)}
+		>
+			{common().exampleEnd}
+		</Button>
+	</div>
 {/if}
 <TopBar pages={shown} {section} />
 {#if network.offline}
 	<div class="offline"><Note>{common().offline}</Note></div>
 {/if}
 <main id="main" tabindex="-1" aria-label={section && names()[section]}>
-	{#if part && admin.length > 1}<Tabs label={names().admin} tabs={admin.map((page) => [page.path, page.part ? parts()[page.part] : ''])} current={part.path} />{/if}
+	{#if part && admin.length > 1}<Tabs
+			label={names().admin}
+			tabs={admin.map((page) => [page.path, page.part ? parts()[page.part] : ''])}
+			current={part.path}
+		/>{/if}
 	{#if timeless}
 		{#key timeless.name}<Lazy within load={() => import('./Zone.svelte')} domain={timeless} />{/key}
 	{/if}
@@ -99,7 +136,9 @@
 	{:else if !here}
 		<Empty whole title={common().notFound}><a class="way" href="/new">{common().toNew}</a></Empty>
 	{:else if !mayUse(here.page)}
-		<Empty whole title={session.me?.kind === 'user' ? common().notYours : common().forbidden}><Button kind="tool" onclick={() => session.signOut()}>{common().signOut}</Button></Empty>
+		<Empty whole title={session.me?.kind === 'user' ? common().notYours : common().forbidden}>
+			<Button kind="tool" onclick={() => session.signOut()}>{common().signOut}</Button>
+		</Empty>
 	{:else}
 		{#key here.page.load}
 			{@const own = untrack(ownParts)}

@@ -13,7 +13,10 @@
 	let bar: HTMLElement;
 </script>
 
-<svelte:window onpointerdown={(event) => (open &&= bar.contains(event.target as Node))} onkeydown={(event) => (open &&= event.key !== 'Escape')} />
+<svelte:window
+	onpointerdown={(event) => (open &&= bar.contains(event.target as Node))}
+	onkeydown={(event) => (open &&= event.key !== 'Escape')}
+/>
 
 {#snippet entry(page: Page)}
 	{#if page.name}
@@ -25,11 +28,15 @@
 
 <nav aria-label={common().product} data-tabs bind:this={bar}>
 	{#if open}
-		<div class="rest">{#each rest as page (page.path)}{@render entry(page)}{/each}</div>
+		<div class="rest">
+			{#each rest as page (page.path)}{@render entry(page)}{/each}
+		</div>
 	{/if}
 	{#each first as page (page.path)}{@render entry(page)}{/each}
 	{#if rest.length}
-		<button type="button" aria-expanded={open} onclick={() => (open = !open)}><Icon name="more" />{common().more}</button>
+		<button type="button" aria-expanded={open} onclick={() => (open = !open)}>
+			<Icon name="more" />{common().more}
+		</button>
 	{/if}
 </nav>
 

@@ -22,7 +22,9 @@
 </script>
 
 {#snippet entry(page: Page, late = false)}
-	{#if page.name}<a class={{ late }} href={page.path} aria-current={page.name === section ? 'page' : undefined}>{names()[page.name]}</a>{/if}
+	{#if page.name}<a class={{ late }} href={page.path} aria-current={page.name === section ? 'page' : undefined}>
+			{names()[page.name]}
+		</a>{/if}
 {/snippet}
 
 <header>
@@ -42,7 +44,13 @@
 		{#if session.may('list-links')}
 			<form role="search" aria-label={common().search} onsubmit={search}>
 				<Icon name="search" size={18} />
-				<input type="search" bind:value={asked} placeholder={common().search} aria-label={common().search} data-key="/" />
+				<input
+					type="search"
+					bind:value={asked}
+					placeholder={common().search}
+					aria-label={common().search}
+					data-key="/"
+				/>
 				<kbd aria-hidden="true">/</kbd>
 			</form>
 			<a class="find" href="/links" aria-label={common().search}><Icon name="search" /></a>

@@ -47,7 +47,7 @@ async function read(address: string): Promise<Blob | undefined> {
 	}
 	const parts: BlobPart[] = [];
 	const body = answer.body.getReader();
-	for (let size = 0; size <= maxTextSize; ) {
+	for (let size = 0; size <= maxTextSize;) {
 		const { done, value } = await body.read();
 		if (done) {
 			break;

@@ -8,7 +8,13 @@ class Example {
 
 	/** Shows it, or ends it, and returns the error, if any. All pages are loaded anew. */
 	async show(on: boolean): Promise<unknown> {
-		const { error } = await settle(on ? api.POST('/v1/example', { params: { query: { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } } }) : api.DELETE('/v1/example'));
+		const { error } = await settle(
+			on
+				? api.POST('/v1/example', {
+						params: { query: { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } },
+					})
+				: api.DELETE('/v1/example'),
+		);
 		if (!error) {
 			localStorage.removeItem('groups'); // what is there is something else now
 			location.replace(on ? '/today' : '/');

@@ -6,7 +6,14 @@ const typing = (target: EventTarget | null): boolean =>
 
 export function listen(): void {
 	document.addEventListener('keydown', (event) => {
-		if (event.defaultPrevented || event.metaKey || event.ctrlKey || event.altKey || typing(event.target) || document.querySelector('dialog[open]')) {
+		if (
+			event.defaultPrevented ||
+			event.metaKey ||
+			event.ctrlKey ||
+			event.altKey ||
+			typing(event.target) ||
+			document.querySelector('dialog[open]')
+		) {
 			return;
 		}
 		const search = document.querySelector<HTMLInputElement>(event.key === 'f' ? '[data-key=f]' : '[data-key="/"]');

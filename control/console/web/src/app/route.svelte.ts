@@ -16,10 +16,12 @@ class Route {
 
 	constructor() {
 		addEventListener('popstate', () => {
-			if (this.leaving || (this.covered < this.covers && location.pathname === this.path)) { // only a panel closes
+			if (this.leaving || (this.covered < this.covers && location.pathname === this.path)) {
+				// only a panel closes
 				history.replaceState(history.state, '', this.href);
 			}
-			if (this.leaving && this.covered < this.covers) { // a panel has opened meanwhile, and stays
+			if (this.leaving && this.covered < this.covers) {
+				// a panel has opened meanwhile, and stays
 				history.pushState({ cover: this.covers }, '');
 			}
 			this.leaving = false;
@@ -38,7 +40,8 @@ class Route {
 	/** Lets the browser's back button close a panel. Returns what to call when it is closed. */
 	cover(close: () => void): () => void {
 		const number = ++this.covers;
-		if (this.covered < number) { // otherwise the entry of a panel that has just been closed
+		if (this.covered < number) {
+			// otherwise the entry of a panel that has just been closed
 			history.pushState({ cover: number }, '');
 		}
 		const back = () => this.covered < number && close();

@@ -9,7 +9,18 @@ import { language } from '../text/language.svelte';
 import { toasts } from './toast.svelte';
 
 export type Me = Schemas['MeBody'];
-export type Scope = 'links:read' | 'links:write' | 'filters:push' | 'platforms:write' | 'fleet:read' | 'clicks:read' | 'sales:write' | 'customers:read' | 'customers:write' | 'backup' | 'admin';
+export type Scope =
+	| 'links:read'
+	| 'links:write'
+	| 'filters:push'
+	| 'platforms:write'
+	| 'fleet:read'
+	| 'clicks:read'
+	| 'sales:write'
+	| 'customers:read'
+	| 'customers:write'
+	| 'backup'
+	| 'admin';
 /** The id of one of the API's operations. */
 export type Operation = keyof operations;
 
@@ -46,7 +57,10 @@ class Session {
 
 	constructor() {
 		// Somebody whose session had ended has signed in again in another tab.
-		addEventListener('storage', (event) => event.key === signedInKey && event.newValue && this.expired && void this.resume());
+		addEventListener(
+			'storage',
+			(event) => event.key === signedInKey && event.newValue && this.expired && void this.resume(),
+		);
 	}
 
 	/** This browser signed in before, and most likely still is. */
@@ -58,7 +72,8 @@ class Session {
 	async begin(): Promise<void> {
 		const hash = new URLSearchParams(location.hash.slice(1));
 		const code = hash.get('code');
-		if (hash.has('signed')) { // back from a provider
+		if (hash.has('signed')) {
+			// back from a provider
 			history.replaceState(null, '', location.pathname);
 			if (hash.get('signed') === 'in') {
 				localStorage.setItem(signedInKey, 'yes');
@@ -113,7 +128,11 @@ class Session {
 	/** Signs in with a token or a code, with a name and a password or with a passkey, and returns the error; undefined: none. */
 	async signIn(by: string | { user: string; password: string } | Schemas['PasskeyAnswer']): Promise<unknown> {
 		const opened = await settle(
-			typeof by === 'string' ? api.POST('/v1/sessions', { headers: { Authorization: `Bearer ${by.trim()}` } }) : 'state' in by ? api.POST('/v1/sessions/passkeys', { body: by }) : api.POST('/v1/sessions', { body: by }),
+			typeof by === 'string'
+				? api.POST('/v1/sessions', { headers: { Authorization: `Bearer ${by.trim()}` } })
+				: 'state' in by
+					? api.POST('/v1/sessions/passkeys', { body: by })
+					: api.POST('/v1/sessions', { body: by }),
 		);
 		if (!opened.data) {
 			return opened.error ?? {};
@@ -193,7 +212,9 @@ class Session {
 		if (!this.may('update-link') || !roles?.length) {
 			return this.may('update-link'); // a token's rights are the same for all links
 		}
-		const here = roles.filter((r) => (!r.domain || r.domain === link.domain) && (!r.space || r.space === link.space));
+		const here = roles.filter(
+			(r) => (!r.domain || r.domain === link.domain) && (!r.space || r.space === link.space),
+		);
 		const covered = (...names: string[]) => here.some((r) => names.includes(r.role));
 		const shared = here.some((r) => r.role === 'member' && r.space);
 		// Of other links, members see those that colleagues left them, and what viewers see.

@@ -26,7 +26,10 @@ class Toasts {
 
 	release(toast: Toast): void {
 		this.hold(toast);
-		this.timers.set(toast, setTimeout(() => this.close(toast), duration));
+		this.timers.set(
+			toast,
+			setTimeout(() => this.close(toast), duration),
+		);
 	}
 
 	close(toast: Toast): void {

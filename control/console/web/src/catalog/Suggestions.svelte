@@ -26,4 +26,6 @@
 	});
 </script>
 
-<datalist {id}>{#each values as value (value)}<option {value}></option>{/each}</datalist>
+<datalist {id}>
+	{#each values as value (value)}<option {value}></option>{/each}
+</datalist>

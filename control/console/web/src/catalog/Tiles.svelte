@@ -3,8 +3,32 @@
 
 	/** The apps that most users choose to guard. */
 	export const popularApps = words({
-		en: ['instagram', 'facebook', 'tiktok', 'whatsapp', 'messenger', 'wechat', 'telegram', 'linkedin', 'x', 'snapchat', 'line'],
-		zh: ['wechat', 'qq', 'wecom', 'dingtalk', 'alipay', 'taobao', 'douyin', 'kuaishou', 'xiaohongshu', 'weibo', 'feishu'],
+		en: [
+			'instagram',
+			'facebook',
+			'tiktok',
+			'whatsapp',
+			'messenger',
+			'wechat',
+			'telegram',
+			'linkedin',
+			'x',
+			'snapchat',
+			'line',
+		],
+		zh: [
+			'wechat',
+			'qq',
+			'wecom',
+			'dingtalk',
+			'alipay',
+			'taobao',
+			'douyin',
+			'kuaishou',
+			'xiaohongshu',
+			'weibo',
+			'feishu',
+		],
 	});
 </script>
 
@@ -54,10 +78,18 @@
 	{#each shown as id (id)}
 		{@const name = catalog.platforms.length ? catalog.name(id).split(' / ')[0] : '\u00a0'}
 		<label class:chosen={chosen.includes(id)}>
-			<input type="checkbox" class="visually-hidden" checked={chosen.includes(id)} onchange={() => toggle(id)} aria-label={name} />
+			<input
+				type="checkbox"
+				class="visually-hidden"
+				checked={chosen.includes(id)}
+				onchange={() => toggle(id)}
+				aria-label={name}
+			/>
 			<Glyph {id} kind={catalog.platforms.find((p) => p.id === id)?.kind ?? 'app'} size={low ? 20 : 26} />
 			<span class="name clip">{name}</span>
-			<svg class="tick" viewBox="0 0 20 20" aria-hidden="true"><circle cx="10" cy="10" r="10" /><path d="m5.500 10.300 3 3 6-6.300" /></svg>
+			<svg class="tick" viewBox="0 0 20 20" aria-hidden="true">
+				<circle cx="10" cy="10" r="10" /><path d="m5.500 10.300 3 3 6-6.300" />
+			</svg>
 		</label>
 	{/each}
 	{#if !open && all.length > shown.length}
@@ -91,7 +123,9 @@
 		color: var(--soft);
 		font: var(--second);
 		cursor: pointer;
-		transition: background var(--quick), border-color var(--quick);
+		transition:
+			background var(--quick),
+			border-color var(--quick);
 	}
 	.low label,
 	.low button {

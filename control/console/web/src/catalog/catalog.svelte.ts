@@ -43,7 +43,11 @@ class Catalog {
 	/** A platform's name in the current language. */
 	name(id: string): string {
 		const platform = this.platforms.find((p) => p.id === id);
-		return called()[id] ?? (language.code === 'zh' ? (platform?.zh ?? platform?.en) : (platform?.en ?? platform?.zh)) ?? id;
+		return (
+			called()[id] ??
+			(language.code === 'zh' ? (platform?.zh ?? platform?.en) : (platform?.en ?? platform?.zh)) ??
+			id
+		);
 	}
 }
 

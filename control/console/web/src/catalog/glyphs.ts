@@ -13,10 +13,13 @@ const glyphs: Record<string, string> = {
 	weibo: 'M4 10v4l3 .500L8.500 19h2.500l-1-4 7 3V6L7 9.500ZM20 10.500v3',
 	feishu: 'M6 3.500h8l4.500 4.500v12.500H6zM13.500 3.500V8.500h5M9 12.500h6M9 16h6',
 	ios: 'M8 3h8a1.500 1.500 0 0 1 1.500 1.500v15A1.500 1.500 0 0 1 16 21H8a1.500 1.500 0 0 1-1.500-1.500v-15A1.500 1.500 0 0 1 8 3ZM10.500 5.500h3',
-	android: 'M8 3h8a1.500 1.500 0 0 1 1.500 1.500v15A1.500 1.500 0 0 1 16 21H8a1.500 1.500 0 0 1-1.500-1.500v-15A1.500 1.500 0 0 1 8 3ZM6.500 17h11M12 19h.01',
-	harmonyos: 'M6.500 4h11A2.500 2.500 0 0 1 20 6.500v11a2.500 2.500 0 0 1-2.500 2.500h-11A2.500 2.500 0 0 1 4 17.500v-11A2.500 2.500 0 0 1 6.500 4ZM9 9.500h.01M15 9.500h.01M8.500 14h7',
+	android:
+		'M8 3h8a1.500 1.500 0 0 1 1.500 1.500v15A1.500 1.500 0 0 1 16 21H8a1.500 1.500 0 0 1-1.500-1.500v-15A1.500 1.500 0 0 1 8 3ZM6.500 17h11M12 19h.01',
+	harmonyos:
+		'M6.500 4h11A2.500 2.500 0 0 1 20 6.500v11a2.500 2.500 0 0 1-2.500 2.500h-11A2.500 2.500 0 0 1 4 17.500v-11A2.500 2.500 0 0 1 6.500 4ZM9 9.500h.01M15 9.500h.01M8.500 14h7',
 	desktop: 'M3.500 5h17v11h-17zM12 16v3.500M8.500 19.500h7',
-	browser: 'M12 20.500a8.500 8.500 0 1 0 0-17 8.500 8.500 0 0 0 0 17ZM3.500 12h17M12 3.500c5 5 5 12 0 17-5-5-5-12 0-17Z',
+	browser:
+		'M12 20.500a8.500 8.500 0 1 0 0-17 8.500 8.500 0 0 0 0 17ZM3.500 12h17M12 3.500c5 5 5 12 0 17-5-5-5-12 0-17Z',
 	crawler: 'M12 4v16M4 12h16M6.500 6.500l11 11M17.500 6.500l-11 11',
 	app: 'M5 5h5.500v5.500H5zM13.500 5H19v5.500h-5.500zM5 13.500h5.500V19H5zM13.500 13.500H19V19h-5.500z',
 	more: 'M6.5 11.60a0.4 0.4 0 1 0 0 0.8a0.4 0.4 0 1 0 0-0.8M12 11.60a0.4 0.4 0 1 0 0 0.8a0.4 0.4 0 1 0 0-0.8M17.5 11.60a0.4 0.4 0 1 0 0 0.8a0.4 0.4 0 1 0 0-0.8',
@@ -24,9 +27,30 @@ const glyphs: Record<string, string> = {
 
 const kinds: Record<string, string> = { os: 'desktop', device: 'ios', crawler: 'crawler' };
 const same: Record<string, string> = {
-	qzone: 'qq', tiktok: 'douyin', windows: 'desktop', macos: 'desktop', linux: 'desktop', chromeos: 'desktop', mobile: 'ios', tablet: 'harmonyos',
-	quark: 'browser', uc: 'browser', qqbrowser: 'browser', webview: 'browser', toutiao: 'feishu', zhihu: 'xiaohongshu', bilibili: 'kuaishou',
-	telegram: 'wechat', line: 'wechat', messenger: 'wechat', whatsapp: 'wechat', kakaotalk: 'wechat', googlebot: 'crawler', bingbot: 'crawler', baiduspider: 'crawler',
+	qzone: 'qq',
+	tiktok: 'douyin',
+	windows: 'desktop',
+	macos: 'desktop',
+	linux: 'desktop',
+	chromeos: 'desktop',
+	mobile: 'ios',
+	tablet: 'harmonyos',
+	quark: 'browser',
+	uc: 'browser',
+	qqbrowser: 'browser',
+	webview: 'browser',
+	toutiao: 'feishu',
+	zhihu: 'xiaohongshu',
+	bilibili: 'kuaishou',
+	telegram: 'wechat',
+	line: 'wechat',
+	messenger: 'wechat',
+	whatsapp: 'wechat',
+	kakaotalk: 'wechat',
+	googlebot: 'crawler',
+	bingbot: 'crawler',
+	baiduspider: 'crawler',
 };
 
-export const glyph = (id: string, kind = 'app'): string => glyphs[id] ?? glyphs[same[id] ?? ''] ?? glyphs[kinds[kind] ?? 'app'] ?? '';
+export const glyph = (id: string, kind = 'app'): string =>
+	glyphs[id] ?? glyphs[same[id] ?? ''] ?? glyphs[kinds[kind] ?? 'app'] ?? '';

@@ -29,8 +29,20 @@ class Spaces {
 
 	/** Creates a space, or renames one, and returns its name for commands and the API. */
 	async put(title: string, was: Space | null = null): Promise<{ name?: string; error?: unknown }> {
-		const plain = title.normalize('NFKD').toLowerCase().replace(/[\u0300-\u036f]/g, '').replace(/[^a-z0-9]+/g, '-').replace(/^[-0-9]+|-+$/g, '').slice(0, 50);
-		const put = (name: string) => settle(api.PUT('/v1/spaces/{name}', { params: { path: { name }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(was) } }, body: { title } }));
+		const plain = title
+			.normalize('NFKD')
+			.toLowerCase()
+			.replace(/[\u0300-\u036f]/g, '')
+			.replace(/[^a-z0-9]+/g, '-')
+			.replace(/^[-0-9]+|-+$/g, '')
+			.slice(0, 50);
+		const put = (name: string) =>
+			settle(
+				api.PUT('/v1/spaces/{name}', {
+					params: { path: { name }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(was) } },
+					body: { title },
+				}),
+			);
 		const another = () => put(`${plain || 'space'}-${onceKey().slice(0, 6)}`);
 		let answer = await (was || plain ? put(was?.name ?? plain) : another());
 		if (!was && [409, 412].includes(statusOf(answer.error))) {

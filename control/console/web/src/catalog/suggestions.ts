@@ -9,6 +9,8 @@ const limit = 50;
 
 /** The most frequent values that contain a text; none if the request fails. */
 export async function suggest(of: Field, part = ''): Promise<string[]> {
-	const { data } = await settle(api.GET('/v1/links/values', { params: { query: { of, limit, ...(part ? { q: part } : {}) } } }));
+	const { data } = await settle(
+		api.GET('/v1/links/values', { params: { query: { of, limit, ...(part ? { q: part } : {}) } } }),
+	);
 	return (data?.values ?? []).map((v: Schemas['LinkValue']) => v.value);
 }

@@ -27,10 +27,18 @@ class Templates {
 
 	/** Saves a new one under a title that people choose, and returns the error; undefined: none. */
 	async add(title: string, fields: object, prefix = ''): Promise<unknown> {
-		const latin = /[^\0-\x7f]/.test(title) ? '' : title.toLowerCase().replace(/[^a-z0-9]+/g, '-').replace(/^-|-$/g, '');
+		const latin = /[^\0-\x7f]/.test(title)
+			? ''
+			: title
+					.toLowerCase()
+					.replace(/[^a-z0-9]+/g, '-')
+					.replace(/^-|-$/g, '');
 		const name = prefix + (latin || Date.now().toString(36));
 		const { error } = await settle(
-			api.PUT('/v1/templates/{name}', { params: { path: { name }, header: { 'Idempotency-Key': onceKey(), ...ifMatch() } }, body: { title, fields: fields as Record<string, never> } }),
+			api.PUT('/v1/templates/{name}', {
+				params: { path: { name }, header: { 'Idempotency-Key': onceKey(), ...ifMatch() } },
+				body: { title, fields: fields as Record<string, never> },
+			}),
 		);
 		await this.read();
 		return error;

@@ -19,24 +19,61 @@ export interface Page {
 }
 
 export const names = words({
-	en: { today: 'Today', new: 'New', links: 'Links', groups: 'Groups', results: 'Results', customers: 'Customers', admin: 'Administration' },
-	zh: { today: '今天', new: '新建', links: '短链', groups: '群活码', results: '数据', customers: '客户', admin: '管理' },
+	en: {
+		today: 'Today',
+		new: 'New',
+		links: 'Links',
+		groups: 'Groups',
+		results: 'Results',
+		customers: 'Customers',
+		admin: 'Administration',
+	},
+	zh: {
+		today: '今天',
+		new: '新建',
+		links: '短链',
+		groups: '群活码',
+		results: '数据',
+		customers: '客户',
+		admin: '管理',
+	},
 });
 
-export const parts = words({ en: { settings: 'Settings', rules: 'Rules', fleet: 'Fleet' }, zh: { settings: '设置', rules: '规则', fleet: '节点' } });
+export const parts = words({
+	en: { settings: 'Settings', rules: 'Rules', fleet: 'Fleet' },
+	zh: { settings: '设置', rules: '规则', fleet: '节点' },
+});
 
 export const pages: Page[] = [
 	{ path: '/today', may: ['list-care'], load: () => import('./today/Today.svelte'), name: 'today', icon: 'today' },
 	{ path: '/new', may: ['create-link'], load: () => import('./new/New.svelte'), name: 'new', icon: 'plus' },
 	{ path: '/links', may: ['list-links'], load: () => import('./links/Links.svelte'), name: 'links', icon: 'list' },
 	{ path: '/links/:domain/:slug', may: ['get-link'], load: () => import('./link/Link.svelte') },
-	{ path: '/groups', may: ['create-live-code', 'list-care'], load: () => import('./groups/Groups.svelte'), name: 'groups', icon: 'people' },
+	{
+		path: '/groups',
+		may: ['create-live-code', 'list-care'],
+		load: () => import('./groups/Groups.svelte'),
+		name: 'groups',
+		icon: 'people',
+	},
 	{ path: '/groups/care', may: ['list-care'], load: () => import('./groups/Care.svelte') },
 	{ path: '/groups/ladder', may: ['list-ladders'], load: () => import('./groups/Ladder.svelte') },
 	{ path: '/groups/week', may: ['list-weeks'], load: () => import('./week/Weeks.svelte') },
 	{ path: '/groups/:domain/:slug/:slot', may: ['put-live-slot-code'], load: () => import('./groups/Replace.svelte') },
-	{ path: '/results', may: ['get-results'], load: () => import('./results/Results.svelte'), name: 'results', icon: 'chart' },
-	{ path: '/customers', may: ['get-tiers'], load: () => import('./customers/Customers.svelte'), name: 'customers', icon: 'tag' },
+	{
+		path: '/results',
+		may: ['get-results'],
+		load: () => import('./results/Results.svelte'),
+		name: 'results',
+		icon: 'chart',
+	},
+	{
+		path: '/customers',
+		may: ['get-tiers'],
+		load: () => import('./customers/Customers.svelte'),
+		name: 'customers',
+		icon: 'tag',
+	},
 	{ path: '/customers/partners', may: ['list-partners'], load: () => import('./customers/Partners.svelte') },
 	{ path: '/customers/partners/:name', may: ['list-partners'], load: () => import('./customers/Partners.svelte') },
 	{ path: '/results/:name', may: ['get-results'], load: () => import('./results/Results.svelte') },
@@ -44,7 +81,12 @@ export const pages: Page[] = [
 	{ path: '/numbers/missing', may: ['get-click-totals'], load: () => import('./numbers/Missing.svelte') },
 	{ path: '/account', may: [], load: () => import('./account/Account.svelte') },
 	{ path: '/sessions', may: [], load: () => import('./account/Account.svelte') },
-	{ path: '/settings', may: ['put-domain', 'list-users'], load: () => import('./settings/Settings.svelte'), part: 'settings' },
+	{
+		path: '/settings',
+		may: ['put-domain', 'list-users'],
+		load: () => import('./settings/Settings.svelte'),
+		part: 'settings',
+	},
 	{ path: '/rules', may: ['push-filter', 'put-platform'], load: () => import('./rules/Rules.svelte'), part: 'rules' },
 	{ path: '/rules/platforms', may: ['push-filter', 'put-platform'], load: () => import('./rules/Platforms.svelte') },
 	{ path: '/fleet', may: ['list-fleet'], load: () => import('./fleet/Fleet.svelte'), part: 'fleet' },

@@ -29,7 +29,22 @@
 		onclick?: (event: MouseEvent) => unknown;
 		children?: Snippet;
 	}
-	let { kind = 'tool', icon, label, busy = false, disabled = false, href, target, download, type = 'button', form, large = false, pressed, onclick, children }: Props = $props();
+	let {
+		kind = 'tool',
+		icon,
+		label,
+		busy = false,
+		disabled = false,
+		href,
+		target,
+		download,
+		type = 'button',
+		form,
+		large = false,
+		pressed,
+		onclick,
+		children,
+	}: Props = $props();
 
 	let pending = $state(false);
 	const waits = $derived(busy || pending);
@@ -54,16 +69,37 @@
 	{#if icon}<Icon name={icon} />{/if}
 	{#if children}<span class="name">{@render children()}</span>{/if}
 	{#if waits}
-		<svg class="road" viewBox="0 0 34 12" aria-hidden="true"><path d="m2 10 6-8 6 8 6-8 6 8 6-8" pathLength="1" /></svg>
+		<svg class="road" viewBox="0 0 34 12" aria-hidden="true">
+			<path d="m2 10 6-8 6 8 6-8 6 8 6-8" pathLength="1" />
+		</svg>
 	{/if}
 {/snippet}
 
 {#if href}
-	<a class={[kind, { large, alone: !children }]} {href} {target} {download} rel={target ? 'noopener noreferrer' : undefined} aria-label={label} title={children ? undefined : label} {onclick}>
+	<a
+		class={[kind, { large, alone: !children }]}
+		{href}
+		{target}
+		{download}
+		rel={target ? 'noopener noreferrer' : undefined}
+		aria-label={label}
+		title={children ? undefined : label}
+		{onclick}
+	>
 		{@render face()}
 	</a>
 {:else}
-	<button class={[kind, { large, busy: waits, alone: !children }]} {type} {form} {disabled} aria-busy={waits} aria-pressed={pressed} aria-label={label} title={children ? undefined : label} onclick={click}>
+	<button
+		class={[kind, { large, busy: waits, alone: !children }]}
+		{type}
+		{form}
+		{disabled}
+		aria-busy={waits}
+		aria-pressed={pressed}
+		aria-label={label}
+		title={children ? undefined : label}
+		onclick={click}
+	>
 		{@render face()}
 	</button>
 {/if}
@@ -84,7 +120,10 @@
 		font-weight: 600;
 		text-decoration: none;
 		white-space: nowrap;
-		transition: background var(--quick), border-color var(--quick), color var(--quick);
+		transition:
+			background var(--quick),
+			border-color var(--quick),
+			color var(--quick);
 	}
 	.alone {
 		width: var(--control);

@@ -6,7 +6,21 @@
 
 	/** Copies a text and confirms it for two seconds, or until the text changes if it stays. If the browser refuses, shows
 	 * the text to be copied by hand. */
-	let { text, kind = 'tool', name, icon = 'copy', alone = false, stays = false }: { text: string; kind?: 'main' | 'tool' | 'bare'; name?: string; icon?: IconName; alone?: boolean; stays?: boolean } = $props();
+	let {
+		text,
+		kind = 'tool',
+		name,
+		icon = 'copy',
+		alone = false,
+		stays = false,
+	}: {
+		text: string;
+		kind?: 'main' | 'tool' | 'bare';
+		name?: string;
+		icon?: IconName;
+		alone?: boolean;
+		stays?: boolean;
+	} = $props();
 
 	/** What was copied, while that is confirmed. */
 	let last: string | undefined = $state();
@@ -24,9 +38,16 @@
 </script>
 
 {#if alone}
-	<Button {kind} icon={copied ? 'check' : icon} label={copied ? common().copied : `${common().copy} ${name ?? ''}`} onclick={() => void press()} />
+	<Button
+		{kind}
+		icon={copied ? 'check' : icon}
+		label={copied ? common().copied : `${common().copy} ${name ?? ''}`}
+		onclick={() => void press()}
+	/>
 {:else}
-	<Button {kind} icon={copied ? 'check' : icon} onclick={() => void press()}>{copied ? common().copied : (name ?? common().copy)}</Button>
+	<Button {kind} icon={copied ? 'check' : icon} onclick={() => void press()}>
+		{copied ? common().copied : (name ?? common().copy)}
+	</Button>
 {/if}
 {#if byHand}<output>{text}</output>{/if}
 

@@ -44,8 +44,33 @@
 		input?: HTMLInputElement | HTMLTextAreaElement | undefined;
 	}
 	let {
-		label, value = $bindable(), hint, help, error, repair, before, lead, optional = false, required = false, large = false, huge = false, lines = false, code = false, readonly = false,
-		placeholder = '', type = 'text', autocomplete = 'off', inputmode, min, list, maxlength, oninput, onpaste, onkeydown, children, input = $bindable(),
+		label,
+		value = $bindable(),
+		hint,
+		help,
+		error,
+		repair,
+		before,
+		lead,
+		optional = false,
+		required = false,
+		large = false,
+		huge = false,
+		lines = false,
+		code = false,
+		readonly = false,
+		placeholder = '',
+		type = 'text',
+		autocomplete = 'off',
+		inputmode,
+		min,
+		list,
+		maxlength,
+		oninput,
+		onpaste,
+		onkeydown,
+		children,
+		input = $bindable(),
 	}: Props = $props();
 
 	const id = $props.id();
@@ -63,16 +88,53 @@
 
 <div class="field">
 	<div class={['head', { 'visually-hidden': huge }]}>
-		<label for={id}>{label}{#if optional}<span class="soft">&nbsp;{common().optional}</span>{/if}</label>
+		<label for={id}>
+			{label}{#if optional}<span class="soft">&nbsp;{common().optional}</span>{/if}
+		</label>
 		{#if hint}<span class="second hint-right">{hint}</span>{/if}
 	</div>
 	<div class={['box', { large, huge, wrong: error, readonly, code, lines }]}>
 		{@render lead?.()}
 		{#if before}<span class="before" aria-hidden="true">{before}</span>{/if}
 		{#if lines}
-			<textarea {id} bind:value bind:this={input} {placeholder} {readonly} {required} {maxlength} rows="1" spellcheck="false" aria-invalid={error ? true : undefined} aria-describedby={described} {oninput} {onpaste} {onkeydown}></textarea>
+			<textarea
+				{id}
+				bind:value
+				bind:this={input}
+				{placeholder}
+				{readonly}
+				{required}
+				{maxlength}
+				rows="1"
+				spellcheck="false"
+				aria-invalid={error ? true : undefined}
+				aria-describedby={described}
+				{oninput}
+				{onpaste}
+				{onkeydown}></textarea>
 		{:else}
-			<input {id} {type} bind:value bind:this={input} {placeholder} {readonly} {required} {autocomplete} {inputmode} {min} {list} {maxlength} onchange={correct} spellcheck="false" autocapitalize="off" aria-invalid={error ? true : undefined} aria-describedby={described} {oninput} {onpaste} {onkeydown} />
+			<input
+				{id}
+				{type}
+				bind:value
+				bind:this={input}
+				{placeholder}
+				{readonly}
+				{required}
+				{autocomplete}
+				{inputmode}
+				{min}
+				{list}
+				{maxlength}
+				onchange={correct}
+				spellcheck="false"
+				autocapitalize="off"
+				aria-invalid={error ? true : undefined}
+				aria-describedby={described}
+				{oninput}
+				{onpaste}
+				{onkeydown}
+			/>
 		{/if}
 		{@render children?.()}
 	</div>
@@ -113,7 +175,9 @@
 		border: 1px solid var(--edge);
 		border-radius: var(--radius);
 		background: var(--card);
-		transition: border-color var(--quick), box-shadow var(--quick);
+		transition:
+			border-color var(--quick),
+			box-shadow var(--quick);
 	}
 	.large {
 		min-height: 3rem;

@@ -5,7 +5,9 @@
 	let { rows = 8 }: { rows?: number } = $props();
 </script>
 
-<div aria-label={common().loading} role="status">{#each { length: rows } as _, i (i)}<hr />{/each}</div>
+<div aria-label={common().loading} role="status">
+	{#each { length: rows } as _, i (i)}<hr />{/each}
+</div>
 
 <style>
 	hr {

@@ -54,13 +54,23 @@
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <div class="menu" bind:this={root} onkeydown={keys}>
-	<button type="button" class={look} bind:this={button} aria-expanded={open} aria-controls={id} aria-label={label} onclick={() => (open = !open)}>
+	<button
+		type="button"
+		class={look}
+		bind:this={button}
+		aria-expanded={open}
+		aria-controls={id}
+		aria-label={label}
+		onclick={() => (open = !open)}
+	>
 		{@render face()}
 	</button>
 	{#if open}
 		<!-- Focusable, so that a click on a label does not move the focus to the page behind. -->
 		<!-- svelte-ignore a11y_click_events_have_key_events -->
-		<div class={['list', side]} tabindex="-1" {id} use:within onclick={() => !stay && (open = false)}>{@render children()}</div>
+		<div class={['list', side]} tabindex="-1" {id} use:within onclick={() => !stay && (open = false)}>
+			{@render children()}
+		</div>
 	{/if}
 </div>
 

@@ -1,13 +1,19 @@
 <script lang="ts">
 	/** A segmented control: one of a few options. */
-	let { label, value = $bindable(), options }: { label: string; value: string; options: [string, string][] } = $props();
+	let {
+		label,
+		value = $bindable(),
+		options,
+	}: { label: string; value: string; options: [string, string][] } = $props();
 
 	const id = $props.id();
 </script>
 
 <div role="radiogroup" aria-label={label}>
 	{#each options as [option, text] (option)}
-		<label class:chosen={option === value}><input class="visually-hidden" type="radio" name={id} value={option} bind:group={value} />{text}</label>
+		<label class:chosen={option === value}>
+			<input class="visually-hidden" type="radio" name={id} value={option} bind:group={value} />{text}
+		</label>
 	{/each}
 </div>
 

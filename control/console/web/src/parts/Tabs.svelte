@@ -1,6 +1,7 @@
 <script lang="ts">
 	/** Links between pages that belong together. */
-	let { label, tabs, current }: { label: string; tabs: [path: string, name: string][]; current: string | undefined } = $props();
+	let { label, tabs, current }: { label: string; tabs: [path: string, name: string][]; current: string | undefined } =
+		$props();
 
 	let nav: HTMLElement | undefined = $state();
 	$effect(() => {
@@ -11,7 +12,9 @@
 </script>
 
 <nav bind:this={nav} aria-label={label}>
-	{#each tabs as [path, name] (path)}<a href={path} aria-current={current === path ? 'page' : undefined}>{name}</a>{/each}
+	{#each tabs as [path, name] (path)}<a href={path} aria-current={current === path ? 'page' : undefined}>
+			{name}
+		</a>{/each}
 </nav>
 
 <style>

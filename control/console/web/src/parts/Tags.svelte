@@ -6,9 +6,18 @@
 
 	/** A list of tags. A click removes one; Enter, a comma or leaving the field adds one. With known,
 	 * the tags of existing links are suggested. First in a dialog, it needs autofocus: otherwise Enter would remove a tag. */
-	let { label, value = $bindable(), placeholder = '', known = true, autofocus = false }: { label: string; value: string[]; placeholder?: string; known?: boolean; autofocus?: boolean } = $props();
+	let {
+		label,
+		value = $bindable(),
+		placeholder = '',
+		known = true,
+		autofocus = false,
+	}: { label: string; value: string[]; placeholder?: string; known?: boolean; autofocus?: boolean } = $props();
 
-	const w = words({ en: { remove: (tag: string) => `Remove ${tag}` }, zh: { remove: (tag: string) => `去掉 ${tag}` } });
+	const w = words({
+		en: { remove: (tag: string) => `Remove ${tag}` },
+		zh: { remove: (tag: string) => `去掉 ${tag}` },
+	});
 	const id = $props.id();
 	/** Stored drafts may have a tag twice. */
 	const tags = $derived([...new Set(value)]);
@@ -17,7 +26,10 @@
 	let asked = $state(false);
 
 	function add() {
-		const more = typed.split(/[,，;；]/).map((t) => t.trim()).filter((t) => t && !tags.includes(t));
+		const more = typed
+			.split(/[,，;；]/)
+			.map((t) => t.trim())
+			.filter((t) => t && !tags.includes(t));
 		typed = '';
 		if (more.length) {
 			value = [...new Set([...tags, ...more])];
@@ -49,10 +61,26 @@
 	<label for={id}>{label}</label>
 	<div class="box">
 		{#each tags as tag (tag)}
-			<button type="button" aria-label={w().remove(tag)} onclick={() => (value = value.filter((t) => t !== tag))}>{escapeControls(tag)}<Icon name="close" size={14} /></button>
+			<button type="button" aria-label={w().remove(tag)} onclick={() => (value = value.filter((t) => t !== tag))}>
+				{escapeControls(tag)}<Icon name="close" size={14} />
+			</button>
 		{/each}
 		<!-- svelte-ignore a11y_autofocus -->
-		<input {id} {autofocus} list={known ? `${id}-known` : undefined} {placeholder} bind:value={typed} oninput={chosen} autocomplete="off" autocorrect="off" spellcheck="false" enterkeyhint="done" onkeydown={keys} onfocus={() => (asked = true)} onblur={add} />
+		<input
+			{id}
+			{autofocus}
+			list={known ? `${id}-known` : undefined}
+			{placeholder}
+			bind:value={typed}
+			oninput={chosen}
+			autocomplete="off"
+			autocorrect="off"
+			spellcheck="false"
+			enterkeyhint="done"
+			onkeydown={keys}
+			onfocus={() => (asked = true)}
+			onblur={add}
+		/>
 		{#if known && asked}<Suggestions id="{id}-known" of="tag" {typed} />{/if}
 	</div>
 </div>

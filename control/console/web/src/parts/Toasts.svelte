@@ -6,7 +6,13 @@
 <div class="toasts" role="status">
 	{#each toasts.shown as toast (toast)}
 		<!-- svelte-ignore a11y_no_static_element_interactions -->
-		<div class="toast" onpointerenter={() => toasts.hold(toast)} onpointerleave={() => toasts.release(toast)} onfocusin={() => toasts.hold(toast)} onfocusout={() => toasts.release(toast)}>
+		<div
+			class="toast"
+			onpointerenter={() => toasts.hold(toast)}
+			onpointerleave={() => toasts.release(toast)}
+			onfocusin={() => toasts.hold(toast)}
+			onfocusout={() => toasts.release(toast)}
+		>
 			<span>{toast.text}</span>
 			{#if toast.undo}
 				<button
@@ -14,8 +20,10 @@
 					onclick={() => {
 						toasts.close(toast);
 						void toast.undo?.();
-					}}>{common().undo}</button
+					}}
 				>
+					{common().undo}
+				</button>
 			{/if}
 		</div>
 	{/each}

@@ -24,7 +24,10 @@ class Language {
 	}
 
 	/** Takes on what a user has set. A language that was chosen on this device stays, unless the user has just set another. */
-	follow({ language: code = '', time_zone: zone = '' }: { language?: string; time_zone?: string }, anew = false): void {
+	follow(
+		{ language: code = '', time_zone: zone = '' }: { language?: string; time_zone?: string },
+		anew = false,
+	): void {
 		if (anew) {
 			localStorage.removeItem(kept);
 		}

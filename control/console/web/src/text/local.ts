@@ -1,7 +1,8 @@
 // Times as the user's clock shows them, in the format of datetime-local fields.
 import { language } from './language.svelte';
 
-const shown = (time: Date | string | number): string => new Date(time).toLocaleString('sv', { timeZone: language.zone }).replace(' ', 'T');
+const shown = (time: Date | string | number): string =>
+	new Date(time).toLocaleString('sv', { timeZone: language.zone }).replace(' ', 'T');
 
 /** Such as 2027-03-24T21:00; empty for none. */
 export const toField = (time: Date | string | null | undefined): string => (time ? shown(time).slice(0, 16) : '');

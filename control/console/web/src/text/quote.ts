@@ -1,5 +1,6 @@
 /** Quotes a text as one shell argument. */
-export const quote = (text: string): string => (/^[\w./:@=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+export const quote = (text: string): string =>
+	/^[\w./:@=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** Quotes a text as a command's standard input. The word that ends it is one that the text does not contain. */
 export function hereDocument(text: string): string {

@@ -2,7 +2,10 @@
 import { escapeControls } from './format';
 import { words } from './language.svelte';
 
-const whoWords = words({ en: { forgotten: 'a former user', system: 'Suodi', guest: 'a guest' }, zh: { forgotten: '已抹去名字的人', system: '系统', guest: '访客' } });
+const whoWords = words({
+	en: { forgotten: 'a former user', system: 'Suodi', guest: 'a guest' },
+	zh: { forgotten: '已抹去名字的人', system: '系统', guest: '访客' },
+});
 
 /** A user's or service's name; empty: it is not known, as for tokens that ended before names were kept. */
 export function who(id: string, name: string | undefined): string {

@@ -22,8 +22,15 @@
 	const moved = $derived(address.trim() !== (session.me?.address ?? ''));
 
 	async function save() {
-		const body = { name: name.trim(), language: spoken as 'en', time_zone: zone, ...(moved ? { address: address.trim(), current_password: password } : {}) };
-		const { data, error } = await settle(api.PATCH('/v1/me', { params: { header: { 'Idempotency-Key': onceKey() } }, body }));
+		const body = {
+			name: name.trim(),
+			language: spoken as 'en',
+			time_zone: zone,
+			...(moved ? { address: address.trim(), current_password: password } : {}),
+		};
+		const { data, error } = await settle(
+			api.PATCH('/v1/me', { params: { header: { 'Idempotency-Key': onceKey() } }, body }),
+		);
 		if (data) {
 			language.follow(data, spoken !== (session.me?.language ?? ''));
 			session.me = data;
@@ -35,7 +42,24 @@
 <FormDialog title={w().details} how={w().detailsHow} verb={common().save} done={save} {onclose}>
 	<Field label={w().name} bind:value={name} autocomplete="username" maxlength={200} />
 	<Field label={w().address} type="email" bind:value={address} optional maxlength={254} />
-	<Choice label={w().language} options={[['', w().browser], ['zh', '中文'], ['en', 'English']]} bind:value={spoken} />
-	<Choice label={w().zone} options={[['', w().browser], ...zones.map((one): [string, string] => [one, zoneName(one)])]} bind:value={zone} />
-	{#if moved && session.me?.has_password}<Field label={w().old} type="password" autocomplete="current-password" bind:value={password} />{/if}
+	<Choice
+		label={w().language}
+		options={[
+			['', w().browser],
+			['zh', '中文'],
+			['en', 'English'],
+		]}
+		bind:value={spoken}
+	/>
+	<Choice
+		label={w().zone}
+		options={[['', w().browser], ...zones.map((one): [string, string] => [one, zoneName(one)])]}
+		bind:value={zone}
+	/>
+	{#if moved && session.me?.has_password}<Field
+			label={w().old}
+			type="password"
+			autocomplete="current-password"
+			bind:value={password}
+		/>{/if}
 </FormDialog>

@@ -28,7 +28,8 @@
 		error = wrong ?? error;
 	}
 
-	const remove = async (id: string) => after((await settle(api.DELETE('/v1/passkeys/{id}', { params: { path: { id } } }))).error, w().removed);
+	const remove = async (id: string) =>
+		after((await settle(api.DELETE('/v1/passkeys/{id}', { params: { path: { id } } }))).error, w().removed);
 </script>
 
 {#if hasPasskeys || passkeys.length}
@@ -39,11 +40,18 @@
 		<ul>
 			{#each passkeys as one (one.id)}
 				<li>
-					<div><strong>{escapeControls(one.name) || w().unknown}</strong><p class="second">{w().made(day(one.created_at))}</p></div>
-					<Button label={`${w().remove} ${escapeControls(one.name)}`} onclick={() => remove(one.id)}>{w().remove}</Button>
+					<div>
+						<strong>{escapeControls(one.name) || w().unknown}</strong>
+						<p class="second">{w().made(day(one.created_at))}</p>
+					</div>
+					<Button label={`${w().remove} ${escapeControls(one.name)}`} onclick={() => remove(one.id)}>
+						{w().remove}
+					</Button>
 				</li>
 			{/each}
 		</ul>
-		{#if hasPasskeys}<Button icon="finger" onclick={async () => after(await addPasskey(), w().added)}>{w().add}</Button>{/if}
+		{#if hasPasskeys}<Button icon="finger" onclick={async () => after(await addPasskey(), w().added)}>
+				{w().add}
+			</Button>{/if}
 	</section>
 {/if}

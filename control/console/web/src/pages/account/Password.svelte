@@ -26,7 +26,12 @@
 			return;
 		}
 		busy = true;
-		const answer = await settle(api.PATCH('/v1/me', { params: { header: { 'Idempotency-Key': onceKey() } }, body: { password: next, current_password: old } }));
+		const answer = await settle(
+			api.PATCH('/v1/me', {
+				params: { header: { 'Idempotency-Key': onceKey() } },
+				body: { password: next, current_password: old },
+			}),
+		);
 		error = answer.error;
 		if (statusOf(error) === 401) {
 			await settle(api.GET('/v1/me')); // if the session has ended instead, this says so
@@ -41,9 +46,32 @@
 
 <form onsubmit={change}>
 	<h2>{has ? w().password : w().choose}</h2>
-	<input class="visually-hidden" type="text" autocomplete="username" value={session.me?.name} readonly tabindex="-1" aria-hidden="true" />
-	{#if has}<Field label={w().old} type="password" autocomplete="current-password" bind:value={old} error={wrong} oninput={() => (error = undefined)} />{/if}
-	<Field label={w().next} type="password" autocomplete="new-password" bind:value={next} error={refused} help={w().nextHelp} oninput={() => ([error, empty] = [undefined, false])} />
+	<input
+		class="visually-hidden"
+		type="text"
+		autocomplete="username"
+		value={session.me?.name}
+		readonly
+		tabindex="-1"
+		aria-hidden="true"
+	/>
+	{#if has}<Field
+			label={w().old}
+			type="password"
+			autocomplete="current-password"
+			bind:value={old}
+			error={wrong}
+			oninput={() => (error = undefined)}
+		/>{/if}
+	<Field
+		label={w().next}
+		type="password"
+		autocomplete="new-password"
+		bind:value={next}
+		error={refused}
+		help={w().nextHelp}
+		oninput={() => ([error, empty] = [undefined, false])}
+	/>
 	{#if error && !wrong && !refused}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	<div><Button type="submit" {busy}>{has ? w().change : w().choose}</Button></div>
 </form>

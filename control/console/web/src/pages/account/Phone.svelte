@@ -51,7 +51,9 @@
 
 	async function decide(one: Schemas['SessionBody'], mine: boolean) {
 		const params = { path: { id: one.id } };
-		const answer = await settle(mine ? api.POST('/v1/sessions/{id}/confirm', { params }) : api.DELETE('/v1/sessions/{id}', { params }));
+		const answer = await settle(
+			mine ? api.POST('/v1/sessions/{id}/confirm', { params }) : api.DELETE('/v1/sessions/{id}', { params }),
+		);
 		[error, code, phone] = [answer.error, undefined, undefined];
 		if (!error) {
 			toasts.show(mine ? w().signedIn : w().turnedDown);
@@ -67,13 +69,20 @@
 		{@const one = phone}
 		<div class="asks" role="alert">
 			<strong>{w().asks(describe(one.agent) || w().unknown)}</strong>
-			<p class="second">{one.address === here?.address ? w().same : w().from(placeName(one.place ?? '') || (one.address ?? ''))}</p>
+			<p class="second">
+				{one.address === here?.address ? w().same : w().from(placeName(one.place ?? '') || (one.address ?? ''))}
+			</p>
 			<Button onclick={() => decide(one, false)}>{w().notMe}</Button>
 			<Button kind="main" onclick={() => decide(one, true)}>{w().isMe}</Button>
 		</div>
 	{:else if code && !over}
 		{#if loopback}<Note>{w().loopback}</Note>{/if}
-		<img src="data:image/svg+xml,{encodeURIComponent(code.picture ?? '')}" alt={w().code} width="200" height="200" />
+		<img
+			src="data:image/svg+xml,{encodeURIComponent(code.picture ?? '')}"
+			alt={w().code}
+			width="200"
+			height="200"
+		/>
 		<p class="soft" role="status">{w().scan}</p>
 		<div><CopyButton text={location.origin + code.path} name={w().copyLink} /></div>
 	{:else}

@@ -51,8 +51,13 @@
 
 	const about = (one: Session): string =>
 		[
-			person ? '' : escapeControls(one.name), one.address ? w().from([placeName(one.place ?? ''), one.address].filter(Boolean).join(', ')) : '', w().since(day(one.created_at ?? '')), one.last_used_at && !one.current ? w().used(moment(one.last_used_at)) : '',
-		].filter(Boolean).join(' · ');
+			person ? '' : escapeControls(one.name),
+			one.address ? w().from([placeName(one.place ?? ''), one.address].filter(Boolean).join(', ')) : '',
+			w().since(day(one.created_at ?? '')),
+			one.last_used_at && !one.current ? w().used(moment(one.last_used_at)) : '',
+		]
+			.filter(Boolean)
+			.join(' · ');
 </script>
 
 <svelte:element this={person ? 'h2' : 'h1'}>{w().sessions}</svelte:element>
@@ -62,7 +67,9 @@
 	{#each sessions as one (one.id)}
 		<li>
 			<div>
-				<strong>{describe(one.agent) || w().unknown}</strong>{#if one.current}<span class="way">&ensp;{w().here}</span>{/if}
+				<strong>{describe(one.agent) || w().unknown}</strong>{#if one.current}<span class="way">
+						&ensp;{w().here}
+					</span>{/if}
 				<p class="second">{about(one)}</p>
 			</div>
 			<Button onclick={() => end(one)}>{w().end}</Button>

@@ -30,16 +30,41 @@
 	let dialog: 'import' | 'settings' | 'links' | undefined = $state();
 	let tier: Tier | undefined = $state();
 	/** In percent; 0 and 100 mean exactly that. */
-	const known = $derived(tiers?.known_visits ? Math.min(tiers.known_visits < tiers.visits ? 99 : 100, Math.max(1, Math.round((100 * tiers.known_visits) / tiers.visits))) : 0);
+	const known = $derived(
+		tiers?.known_visits
+			? Math.min(
+					tiers.known_visits < tiers.visits ? 99 : 100,
+					Math.max(1, Math.round((100 * tiers.known_visits) / tiers.visits)),
+				)
+			: 0,
+	);
 	const value = $derived((tiers?.tiers ?? []).reduce((sum, t) => sum + t.value, 0) || 1);
 
 	async function read() {
 		const query = domain ? { domain } : {};
-		const list = async (moved?: 'risen' | 'leaving') => (await settle(api.GET('/v1/customers', { params: { query: { ...query, ...(moved ? { moved } : {}), limit: 5 } } }))).data?.customers ?? [];
-		const [answer, risen, leaving, any] = await Promise.all([settle(api.GET('/v1/customers/tiers', { params: { query } })), list('risen'), list('leaving'), list()]);
-		[tiers, error, moved, some] = [answer.data ?? tiers, answer.error, { risen, leaving }, [...risen, ...leaving, ...any]];
+		const list = async (moved?: 'risen' | 'leaving') =>
+			(
+				await settle(
+					api.GET('/v1/customers', {
+						params: { query: { ...query, ...(moved ? { moved } : {}), limit: 5 } },
+					}),
+				)
+			).data?.customers ?? [];
+		const [answer, risen, leaving, any] = await Promise.all([
+			settle(api.GET('/v1/customers/tiers', { params: { query } })),
+			list('risen'),
+			list('leaving'),
+			list(),
+		]);
+		[tiers, error, moved, some] = [
+			answer.data ?? tiers,
+			answer.error,
+			{ risen, leaving },
+			[...risen, ...leaving, ...any],
+		];
 		domain ||= tiers?.domain ?? '';
-		if (domain && route.query.has('invite')) { // back from making a group for it
+		if (domain && route.query.has('invite')) {
+			// back from making a group for it
 			route.set({ invite: '' });
 			invite(recallInvitation().tier);
 		}
@@ -50,12 +75,22 @@
 	$effect(() => void read());
 
 	async function save(name: string, query: Parameters<typeof all>[0]) {
-		const rows = (await all({ domain, ...query })).map((c) => [called(c.customer), w().names[c.tier] ?? '', w().names[c.before] ?? '', c.orders, c.value, c.brought, c.last, (c.likes ?? []).join(' ')]);
+		const rows = (await all({ domain, ...query })).map((c) => [
+			called(c.customer),
+			w().names[c.tier] ?? '',
+			w().names[c.before] ?? '',
+			c.orders,
+			c.value,
+			c.brought,
+			c.last,
+			(c.likes ?? []).join(' '),
+		]);
 		download(csv([w().headers, ...rows]), `${name}.csv`);
 	}
 	let person: Schemas['CustomerBody'] | undefined = $state.raw();
 	let invites = $state(false);
-	const open = (which: typeof dialog, of?: Tier, whom?: typeof person) => ([dialog, tier, person, invites] = [which, of, whom, false]);
+	const open = (which: typeof dialog, of?: Tier, whom?: typeof person) =>
+		([dialog, tier, person, invites] = [which, of, whom, false]);
 	function invite(of: Tier) {
 		open('links', of);
 		invites = true;
@@ -79,8 +114,17 @@
 <svelte:window ondragover={(event) => dialog || event.preventDefault()} ondrop={drop} />
 <header>
 	<h1>{w().title}</h1>
-	{#if tiers?.domains?.some((d) => d !== domain)}<Segments label={w().title} bind:value={domain} options={[...new Set([domain, ...tiers.domains])].map((d) => [d, d])} />{/if}
-	{#if session.may('create-customer-links')}<span><Button onclick={() => open('links')}>{w().links}</Button> {#if session.may('import-conversions')}<Button icon="plus" onclick={() => open('import')}>{w().import}</Button>{/if}</span>{/if}
+	{#if tiers?.domains?.some((d) => d !== domain)}<Segments
+			label={w().title}
+			bind:value={domain}
+			options={[...new Set([domain, ...tiers.domains])].map((d) => [d, d])}
+		/>{/if}
+	{#if session.may('create-customer-links')}<span>
+			<Button onclick={() => open('links')}>{w().links}</Button>
+			{#if session.may('import-conversions')}<Button icon="plus" onclick={() => open('import')}>
+					{w().import}
+				</Button>{/if}
+		</span>{/if}
 </header>
 <Tabs label={w().title} tabs={Object.entries(w().tabs)} current="/customers" />
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
@@ -90,35 +134,89 @@
 	<Empty title={w().none}>{w().noneText}</Empty>
 {:else}
 	<p class="answer">{w().anonymous(100 - known)}</p>
-	<div class="dots" aria-hidden="true"><i style:width="{known}%" style:background-size="{100 / (known || 1)}% 100%"></i></div>
-	<p class="second"><strong>{w().known(known, tiers.customers)}</strong><br /><span class="soft">{sentences(w().visits, w().guess)}</span></p>
+	<div class="dots" aria-hidden="true">
+		<i style:width="{known}%" style:background-size="{100 / (known || 1)}% 100%"></i>
+	</div>
+	<p class="second">
+		<strong>{w().known(known, tiers.customers)}</strong><br /><span class="soft">
+			{sentences(w().visits, w().guess)}
+		</span>
+	</p>
 	<details class="second"><summary>{w().how}</summary>{w().howText}</details>
 
 	<div class="names"><Names {domain} of={some.map((c) => c.customer)} /></div>
-	<header><h2>{w().tiers}</h2><span class="second soft">{w().of(tiers.currency)}</span>{#if session.may('put-tier-limits')}<Button kind="bare" onclick={() => open('settings')}>{w().limits}</Button>{/if}</header>
+	<header>
+		<h2>{w().tiers}</h2>
+		<span class="second soft">{w().of(tiers.currency)}</span>{#if session.may('put-tier-limits')}<Button
+				kind="bare"
+				onclick={() => open('settings')}
+			>
+				{w().limits}
+			</Button>{/if}
+	</header>
 	<ul>
 		{#each tiers.tiers ?? [] as t (t.tier)}
 			{@const shares = [t.customers / tiers.customers, t.value / value] as const}
 			<li>
-				<div><h3>{w().names[t.tier]}</h3><span class="second soft">{w().means[t.tier]?.(tiers.limits.lost_after)}</span></div>
-				<div class="second">{w().people(t.customers, percent(shares[0]))}<i style:width={percent(shares[0])}></i><i class="value" style:width={percent(shares[1])}></i>{w().value(percent(shares[1]))}</div>
+				<div>
+					<h3>{w().names[t.tier]}</h3>
+					<span class="second soft">{w().means[t.tier]?.(tiers.limits.lost_after)}</span>
+				</div>
+				<div class="second">
+					{w().people(t.customers, percent(shares[0]))}<i style:width={percent(shares[0])}></i><i
+						class="value"
+						style:width={percent(shares[1])}
+					></i>{w().value(percent(shares[1]))}
+				</div>
 				<div class="second soft">↑ {w().came(t.came)}<br />↓ {w().went(t.went)}</div>
 				<p class="second">{w().todo[t.tier]}</p>
 				{#if t.customers}
 					<div class="ways">
-						{#if t.tier === 'potential'}<Button href="/groups/week">{w().verbs[t.tier]?.(0)}</Button>{:else}<Button kind={t.tier === 'key' ? 'main' : 'tool'} onclick={() => (t.tier === 'key' ? invite(t.tier) : open('links', t.tier))}>{w().verbs[t.tier]?.(t.customers)}</Button>{/if}
-						{#if t.tier === 'high'}<Button kind="bare" onclick={() => invite(t.tier)}>{w().invite}</Button>{/if}
-						<Button kind="bare" onclick={() => save(w().names[t.tier] ?? '', { tier: t.tier })}>{w().list}</Button>
+						{#if t.tier === 'potential'}<Button href="/groups/week">
+								{w().verbs[t.tier]?.(0)}
+							</Button>{:else}<Button
+								kind={t.tier === 'key' ? 'main' : 'tool'}
+								onclick={() => (t.tier === 'key' ? invite(t.tier) : open('links', t.tier))}
+							>
+								{w().verbs[t.tier]?.(t.customers)}
+							</Button>{/if}
+						{#if t.tier === 'high'}<Button kind="bare" onclick={() => invite(t.tier)}>
+								{w().invite}
+							</Button>{/if}
+						<Button kind="bare" onclick={() => save(w().names[t.tier] ?? '', { tier: t.tier })}>
+							{w().list}
+						</Button>
 					</div>
 				{/if}
 			</li>
 		{/each}
 	</ul>
 	{#each ['risen', 'leaving'] as const as way (way)}
-		<header><h2>{w()[way]}</h2><span class="second soft">{number(tiers[way])}</span>{#if tiers[way]}<Button kind="bare" onclick={() => save(w()[way], { moved: way })}>{w().list}</Button>{/if}</header>
+		<header>
+			<h2>{w()[way]}</h2>
+			<span class="second soft">{number(tiers[way])}</span>{#if tiers[way]}<Button
+					kind="bare"
+					onclick={() => save(w()[way], { moved: way })}
+				>
+					{w().list}
+				</Button>{/if}
+		</header>
 		<ul>
 			{#each moved[way] ?? [] as c (c.customer)}
-				<li class="one">{#if session.may('create-customer-links')}<button class="clip" onclick={() => open('links', undefined, c)}>{escapeControls(titled(c.customer))}</button>{:else}<strong class="clip">{escapeControls(titled(c.customer))}</strong>{/if}<span>{w().names[way === 'risen' ? c.before : c.tier]} → {w().names[way === 'risen' ? c.tier : 'lost']}</span><span class="soft">{c.brought ? w().brought(c.brought) : listed(c.likes ?? []) || w().bought(c.orders)}</span><span class="soft">{way === 'leaving' ? w().days(c.days_left) : day(c.last)}</span></li>
+				<li class="one">
+					{#if session.may('create-customer-links')}<button
+							class="clip"
+							onclick={() => open('links', undefined, c)}
+						>
+							{escapeControls(titled(c.customer))}
+						</button>{:else}<strong class="clip">{escapeControls(titled(c.customer))}</strong>{/if}<span>
+						{w().names[way === 'risen' ? c.before : c.tier]} → {w().names[
+							way === 'risen' ? c.tier : 'lost'
+						]}
+					</span><span class="soft">
+						{c.brought ? w().brought(c.brought) : listed(c.likes ?? []) || w().bought(c.orders)}
+					</span><span class="soft">{way === 'leaving' ? w().days(c.days_left) : day(c.last)}</span>
+				</li>
 			{:else}<li class="one soft">{w().nobody}</li>{/each}
 		</ul>
 	{/each}
@@ -126,7 +224,16 @@
 {#if dialog === 'import'}
 	<Lazy within load={() => import('./Import.svelte')} {domain} file={dropped} done={close} />
 {:else if dialog === 'links'}
-	<Lazy within load={() => import('./Links.svelte')} {domain} {tier} {invites} {person} currency={tiers?.currency ?? ''} done={() => (dialog = undefined)} />
+	<Lazy
+		within
+		load={() => import('./Links.svelte')}
+		{domain}
+		{tier}
+		{invites}
+		{person}
+		currency={tiers?.currency ?? ''}
+		done={() => (dialog = undefined)}
+	/>
 {:else if dialog === 'settings' && tiers}
 	<Lazy within load={() => import('./Limits.svelte')} {domain} limits={tiers.limits} done={close} />
 {/if}

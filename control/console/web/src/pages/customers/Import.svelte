@@ -32,7 +32,12 @@
 	let result: Sent | undefined = $state.raw();
 	const column = (of: Column) => table.slice(1).map((row) => row[chosen[of] ?? -1] ?? '');
 	/** Chinese shops have no column for it unless they sell abroad. */
-	const lacksCurrency = $derived(column('currency').some((cell) => !cell) && (!chinese || chosen.currency !== undefined || column('value').some((cell) => /[^\d.,\s¥￥元+-]/.test(cell))));
+	const lacksCurrency = $derived(
+		column('currency').some((cell) => !cell) &&
+			(!chinese ||
+				chosen.currency !== undefined ||
+				column('value').some((cell) => /[^\d.,\s¥￥元+-]/.test(cell))),
+	);
 	const ready = $derived(chosen.order !== undefined && chosen.customer !== undefined);
 
 	catalog.load();
@@ -49,13 +54,31 @@
 		void read(untrack(() => file));
 	}
 	const start = () =>
-		send(table.slice(1), chosen, { domain, reading, currency: currency.trim().toUpperCase() }, (n, of) => (sent = w().sending(n, of))).then((all) => (result = all), (error: unknown) => (problem = errorMessage(error)));
+		send(
+			table.slice(1),
+			chosen,
+			{ domain, reading, currency: currency.trim().toUpperCase() },
+			(n, of) => (sent = w().sending(n, of)),
+		).then(
+			(all) => (result = all),
+			(error: unknown) => (problem = errorMessage(error)),
+		);
 </script>
 
 <Dialog open title={w().import} wide={table.length > 0} onclose={done}>
 	{#if result}
-		<p>{sentences(w().sent(result.accepted, result.known), result.again > 0 && w().again(result.again), result.hidden > 0 && w().hidden(result.hidden), result.unpaid > 0 && w().unpaid(result.unpaid))}</p>
-		{#if result.problems.length}<Note>{w().wrong(result.problems.length)} {#each result.problems.slice(0, 20) as one, i (i)}<br />{escapeControls(one)}{/each}</Note>{/if}
+		<p>
+			{sentences(
+				w().sent(result.accepted, result.known),
+				result.again > 0 && w().again(result.again),
+				result.hidden > 0 && w().hidden(result.hidden),
+				result.unpaid > 0 && w().unpaid(result.unpaid),
+			)}
+		</p>
+		{#if result.problems.length}<Note>
+				{w().wrong(result.problems.length)}
+				{#each result.problems.slice(0, 20) as one, i (i)}<br />{escapeControls(one)}{/each}
+			</Note>{/if}
 	{:else}
 		<p class="soft">{w().importHelp}</p>
 		{#if domain && catalog.domains.length > 1}<p>{w().allFor(domain)}</p>{/if}
@@ -64,8 +87,17 @@
 			<div>
 				{#each Object.keys(columns) as Column[] as column (column)}
 					<Choice
-						label={w().columns[column]} options={[['', w().missing], ...(table[0] ?? []).map((name, i): [string, string] => [`${i}`, `${name} (${(table[1]?.[i] ?? '').slice(0, 20)})`])]}
-						bind:value={() => `${chosen[column] ?? ''}`, (v) => (chosen[column] = v ? Number(v) : undefined)}
+						label={w().columns[column]}
+						options={[
+							['', w().missing],
+							...(table[0] ?? []).map((name, i): [string, string] => [
+								`${i}`,
+								`${name} (${(table[1]?.[i] ?? '').slice(0, 20)})`,
+							]),
+						]}
+						bind:value={
+							() => `${chosen[column] ?? ''}`, (v) => (chosen[column] = v ? Number(v) : undefined)
+						}
 					/>
 				{/each}
 				<Reading of={column('customer')} bind:value={reading} />
@@ -77,7 +109,9 @@
 	{#if problem}<Note kind="bad">{problem}</Note>{/if}
 	{#snippet actions()}
 		<Button kind="bare" onclick={done}>{common().close}</Button>
-		{#if !result && ready && table.length > 1}<Button kind="main" onclick={start}>{w().send(table.length - 1)}</Button>{/if}
+		{#if !result && ready && table.length > 1}<Button kind="main" onclick={start}>
+				{w().send(table.length - 1)}
+			</Button>{/if}
 	{/snippet}
 </Dialog>
 

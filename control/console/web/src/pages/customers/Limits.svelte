@@ -16,7 +16,14 @@
 	/** How customers are sorted, and forgetting one of them. */
 	let { domain, limits, done }: { domain: string; limits: Schemas['TierLimits']; done: () => void } = $props();
 
-	let fields = $state(untrack(() => ({ key: String(limits.key), high: String(limits.high), lost: String(limits.lost_after), who: '' })));
+	let fields = $state(
+		untrack(() => ({
+			key: String(limits.key),
+			high: String(limits.high),
+			lost: String(limits.lost_after),
+			who: '',
+		})),
+	);
 	let reading = $state(usual());
 	let error: unknown = $state.raw();
 
@@ -31,8 +38,20 @@
 		}
 		done();
 	}
-	const save = () => change(() => api.PUT('/v1/customers/limits', { body: { domain, key: Number(fields.key), high: Number(fields.high), lost_after: Number(fields.lost) } }));
-	const forget = () => change(async () => api.POST('/v1/customers/forget', { body: { domain, customers: [await idOf(fields.who, domain, reading)] } }), w().forgotten);
+	const save = () =>
+		change(() =>
+			api.PUT('/v1/customers/limits', {
+				body: { domain, key: Number(fields.key), high: Number(fields.high), lost_after: Number(fields.lost) },
+			}),
+		);
+	const forget = () =>
+		change(
+			async () =>
+				api.POST('/v1/customers/forget', {
+					body: { domain, customers: [await idOf(fields.who, domain, reading)] },
+				}),
+			w().forgotten,
+		);
 </script>
 
 <Dialog open title={w().limits} onclose={done}>
@@ -48,5 +67,7 @@
 		<Button kind="final" disabled={!fields.who.trim()} onclick={forget}>{w().forget}</Button>
 	</details>
 	{#if error && !onlyAt(error, ['key', 'high', 'lost_after'])}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button kind="main" onclick={save}>{w().save}</Button>{/snippet}
+	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button kind="main" onclick={save}>
+			{w().save}
+		</Button>{/snippet}
 </Dialog>

@@ -60,15 +60,27 @@
 	const slug = $derived(chosen || typed.trim().replace(/^.*\//, ''));
 	const link = $derived(`${domain}/${slug}`);
 	const target = $derived(targets?.find((t) => t.slug === slug));
-	const text = $derived(edited ?? (invites && (!target || target.group) ? w().invitation : w().greetings[tier ?? '']) ?? '');
+	const text = $derived(
+		edited ?? (invites && (!target || target.group) ? w().invitation : w().greetings[tier ?? '']) ?? '',
+	);
 	/** Its destination does not get the click's id yet, which orders of friends are known by. */
 	const lacksID = $derived(target && !target.group && !target.ready && session.may('update-link'));
 
 	const newest = untrack(() => settle(api.GET('/v1/links', { params: { query: { domain, limit: 100 } } })));
 	void Promise.all([settle(api.GET('/v1/live-codes')), newest]).then(([codes, latest]) => {
-		const groups = (codes.data?.live_codes ?? []).filter((c) => c.domain === domain && accessOf(c) === 'open').map((c): Target => ({ slug: c.slug, title: c.title, group: true, pass: c.pass, waits: !c.slots?.some((s) => s.url) }));
+		const groups = (codes.data?.live_codes ?? [])
+			.filter((c) => c.domain === domain && accessOf(c) === 'open')
+			.map((c): Target => ({
+				slug: c.slug,
+				title: c.title,
+				group: true,
+				pass: c.pass,
+				waits: !c.slots?.some((s) => s.url),
+			}));
 		const own = (latest.data?.links ?? []).filter((l) => !l.tags?.some((tag) => tag.startsWith('partner:'))); // partners would be paid for the shop's customers
-		const others = own.filter((l) => !l.live && ['live', 'soon'].includes(condition(l).kind)).map((l): Target => ({ slug: l.slug, title: l.title, ready: !!l.click_parameter }));
+		const others = own
+			.filter((l) => !l.live && ['live', 'soon'].includes(condition(l).kind))
+			.map((l): Target => ({ slug: l.slug, title: l.title, ready: !!l.click_parameter }));
 		const invite = groups.filter((g) => g.pass);
 		targets = invites ? [...invite, ...others, ...groups.filter((g) => !g.pass)] : [...others, ...groups];
 		chosen = (invites ? invite : targets)[0]?.slug ?? '';
@@ -81,10 +93,13 @@
 		}
 		const query = { domain, tier, link, limit: most };
 		let current = true;
-		const timer = setTimeout(async () => {
-			const { data } = await settle(api.GET('/v1/customers', { params: { query } }));
-			people = current ? (data?.customers ?? []) : people;
-		}, chosen ? 0 : 500); // while somebody types
+		const timer = setTimeout(
+			async () => {
+				const { data } = await settle(api.GET('/v1/customers', { params: { query } }));
+				people = current ? (data?.customers ?? []) : people;
+			},
+			chosen ? 0 : 500,
+		); // while somebody types
 		return () => {
 			current = false;
 			clearTimeout(timer);
@@ -98,20 +113,36 @@
 	}
 	/** Passes on who came, so that orders of friends are known, or stops it. */
 	async function credit(): Promise<void> {
-		const { error } = await settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path: { domain, slug } }, body: { click_parameter: brought ? 'sclid' : '' } }));
+		const { error } = await settle(
+			api.PATCH('/v1/links/{domain}/{slug}', {
+				params: { path: { domain, slug } },
+				body: { click_parameter: brought ? 'sclid' : '' },
+			}),
+		);
 		[problem, brought] = error ? [errorMessage(error), !brought] : ['', brought];
 	}
 	/** What to send to a customer with a link. */
-	const message = (url = '') => url && postOf({ title: '', url, text: text.trim().replaceAll('【链接】', '{link}') || '{link}' }, url);
+	const message = (url = '') =>
+		url && postOf({ title: '', url, text: text.trim().replaceAll('【链接】', '{link}') || '{link}' }, url);
 	/** Returns what has to be said about it. */
 	async function make(): Promise<string> {
 		if (tier) {
 			const found = await all({ domain, tier, link });
-			download(csv([[w().columns.customer, w().url, w().message], ...found.map((c) => [called(c.customer), c.url ?? '', message(c.url)])]), `${w().names[tier]}.csv`);
+			download(
+				csv([
+					[w().columns.customer, w().url, w().message],
+					...found.map((c) => [called(c.customer), c.url ?? '', message(c.url)]),
+				]),
+				`${w().names[tier]}.csv`,
+			);
 			return '';
 		}
 		const rows = table.length ? table.slice(1) : [[who]];
-		const ids = await idsOf(rows.map((row) => row[column] ?? ''), domain, reading);
+		const ids = await idsOf(
+			rows.map((row) => row[column] ?? ''),
+			domain,
+			reading,
+		);
 		const hidden = [...ids].filter(([name, id]) => name && !id).length;
 		if (hidden && !table.length) {
 			throw { detail: w().unclear() };
@@ -119,7 +150,9 @@
 		const once = [...new Set(ids.values())].filter(Boolean);
 		const urls = new Map<string, string>();
 		for (let i = 0; i < once.length; i += 10_000) {
-			const { data, error } = await settle(api.POST('/v1/customers/links', { body: { link, customers: once.slice(i, i + 10_000) } }));
+			const { data, error } = await settle(
+				api.POST('/v1/customers/links', { body: { link, customers: once.slice(i, i + 10_000) } }),
+			);
 			if (!data) {
 				throw error;
 			}
@@ -127,7 +160,10 @@
 		}
 		const linked = rows.map((row) => urls.get(ids.get(row[column] ?? '') ?? '') ?? '');
 		if (table.length) {
-			download(csv([[...(table[0] ?? []), w().url], ...rows.map((row, i) => [...row, linked[i] ?? ''])]), `${w().links}.csv`);
+			download(
+				csv([[...(table[0] ?? []), w().url], ...rows.map((row, i) => [...row, linked[i] ?? ''])]),
+				`${w().links}.csv`,
+			);
 		} else {
 			made = linked[0] ?? '';
 		}
@@ -137,33 +173,78 @@
 
 <Dialog open title={tier ? w().messages : person ? escapeControls(titled(person.customer)) : w().links} onclose={done}>
 	{#if person}
-		<p>{sentences(w().spent(person.orders, money({ amount: person.value, currency }, true)), !!person.brought && w().friendsBought(person.brought), w().last(day(person.last)), !!person.likes?.length && w().likes(escapeControls(listed(person.likes))))}</p>
+		<p>
+			{sentences(
+				w().spent(person.orders, money({ amount: person.value, currency }, true)),
+				!!person.brought && w().friendsBought(person.brought),
+				w().last(day(person.last)),
+				!!person.likes?.length && w().likes(escapeControls(listed(person.likes))),
+			)}
+		</p>
 		<h3>{w().links}</h3>
 	{/if}
 	<p class="soft">{tier ? w().messagesHelp : w().linksHelp}</p>
 	{#if tier}<Names {domain} of={people.map((c) => c.customer)} />{/if}
 	{#if targets}
-		{#if tier && invites && !targets.some((t) => t.pass)}<Note title={w().noGroup}><a href="/groups?new&kind=vip&invite" onclick={() => keepInvitation({ tier, text: edited })}>{w().makeGroup}</a></Note>{/if}
-		<Choice label={w().to} options={[...targets.map((t): [string, string] => [t.slug, t.title ? `${t.title} (${t.slug})` : t.slug]), ['', w().other]]} bind:value={chosen} />
+		{#if tier && invites && !targets.some((t) => t.pass)}<Note title={w().noGroup}>
+				<a href="/groups?new&kind=vip&invite" onclick={() => keepInvitation({ tier, text: edited })}>
+					{w().makeGroup}
+				</a>
+			</Note>{/if}
+		<Choice
+			label={w().to}
+			options={[
+				...targets.map((t): [string, string] => [t.slug, t.title ? `${t.title} (${t.slug})` : t.slug]),
+				['', w().other],
+			]}
+			bind:value={chosen}
+		/>
 		{#if !chosen}<Field label={w().ending} before="{domain}/" bind:value={typed} required />{/if}
 		{#if target?.waits}<Note title={w().waits}><a href="/groups">{w().upload}</a></Note>{/if}
 		{#if target?.group}<p class="second soft">{target.pass ? w().passes : w().open}</p>{/if}
-		{#if lacksID}<label><input type="checkbox" bind:checked={brought} onchange={credit} /> {w().friends}</label>{/if}
+		{#if lacksID}<label>
+				<input type="checkbox" bind:checked={brought} onchange={credit} />
+				{w().friends}
+			</label>{/if}
 	{:else}<Loading />{/if}
-	{#if tier}<Field label={w().message} lines bind:value={() => text, (typed) => (edited = typed)} help={w().messageHow} maxlength={500} />{/if}
-	{#each people as c (c.customer)}<div class="person"><span class="clip">{escapeControls(titled(c.customer))}</span><CopyButton text={message(c.url)} stays /></div>{/each}
+	{#if tier}<Field
+			label={w().message}
+			lines
+			bind:value={() => text, (typed) => (edited = typed)}
+			help={w().messageHow}
+			maxlength={500}
+		/>{/if}
+	{#each people as c (c.customer)}<div class="person">
+			<span class="clip">{escapeControls(titled(c.customer))}</span><CopyButton text={message(c.url)} stays />
+		</div>{/each}
 	{#if people.length === most}<p class="second soft">{w().rest}</p>{/if}
 	{#if !tier && !person}
 		{#if table.length}
-			<label>{w().columns.customer} <select bind:value={column}>{#each table[0] ?? [] as name, i (i)}<option value={i}>{escapeControls(name)}</option>{/each}</select></label>
+			<label>
+				{w().columns.customer}
+				<select bind:value={column}>
+					{#each table[0] ?? [] as name, i (i)}<option value={i}>{escapeControls(name)}</option>{/each}
+				</select>
+			</label>
 		{:else}<Field label={w().who} bind:value={who} />{/if}
 		<p class="soft">{w().orTable}</p>
 		<div><TableFile label={w().choose} onchoose={read} /></div>
 		<Reading of={table.length ? table.slice(1).map((row) => row[column] ?? '') : [who]} bind:value={reading} />
 	{/if}
-	{#if made}<p class="clip">{made}</p><CopyButton text={made} />{/if}
+	{#if made}<p class="clip">{made}</p>
+		<CopyButton text={made} />{/if}
 	{#if problem}<Note kind="bad">{problem}</Note>{/if}
-	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button kind="main" disabled={!slug || !(tier || who.trim() || table.length)} onclick={() => make().then((said) => (problem = said), (error: unknown) => (problem = errorMessage(error)))}>{tier || table.length ? w().list : w().make}</Button>{/snippet}
+	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button
+			kind="main"
+			disabled={!slug || !(tier || who.trim() || table.length)}
+			onclick={() =>
+				make().then(
+					(said) => (problem = said),
+					(error: unknown) => (problem = errorMessage(error)),
+				)}
+		>
+			{tier || table.length ? w().list : w().make}
+		</Button>{/snippet}
 </Dialog>
 
 <style>

@@ -34,7 +34,14 @@
 		}
 		const how = { ...reading };
 		const keyOf = domain; // read here, so that the table is looked through again for another domain
-		const timer = setTimeout(() => idsOf(people, keyOf, how).then(() => ([problem, searched] = ['', true]), (error: unknown) => (problem = errorMessage(error))), 500); // while somebody types
+		const timer = setTimeout(
+			() =>
+				idsOf(people, keyOf, how).then(
+					() => ([problem, searched] = ['', true]),
+					(error: unknown) => (problem = errorMessage(error)),
+				),
+			500,
+		); // while somebody types
 		return () => clearTimeout(timer);
 	});
 </script>
@@ -43,7 +50,12 @@
 	<Note title={searched ? w().found(found, hidden) : w().hashed}>{w().hashedHow}</Note>
 	<div><TableFile label={w().orderTable} onchoose={read} /></div>
 	{#if table.length}
-		<label>{w().columns.customer} <select bind:value={column}>{#each table[0] ?? [] as name, i (i)}<option value={i}>{escapeControls(name)}</option>{/each}</select></label>
+		<label>
+			{w().columns.customer}
+			<select bind:value={column}>
+				{#each table[0] ?? [] as name, i (i)}<option value={i}>{escapeControls(name)}</option>{/each}
+			</select>
+		</label>
 		<Reading of={people} bind:value={reading} />
 	{/if}
 	{#if problem}<Note kind="bad">{problem}</Note>{/if}

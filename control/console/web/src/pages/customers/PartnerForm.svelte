@@ -23,7 +23,14 @@
 	const old = untrack(() => partner);
 	/** What is saved, although perhaps without its link. */
 	let stored = $state.raw(old);
-	let fields = $state({ title: old?.title ?? '', share: String(old?.share ?? 10), window: String(old?.window ?? 30), hold: String(old?.hold ?? 14), customer: old?.customer ?? '', payout: old?.payout ?? '' });
+	let fields = $state({
+		title: old?.title ?? '',
+		share: String(old?.share ?? 10),
+		window: String(old?.window ?? 30),
+		hold: String(old?.hold ?? 14),
+		customer: old?.customer ?? '',
+		payout: old?.payout ?? '',
+	});
 	let reading = $state(usual());
 	let paused = $state(old?.paused ?? false);
 	let name = $state(old?.name ?? '');
@@ -44,16 +51,51 @@
 		}
 		const { title, customer, payout } = fields;
 		const path = { name: short };
-		const own = customer === (old?.customer ?? '') ? customer : customer.trim() && (await idOf(customer, stored?.domain ?? '', reading).catch((thrown: unknown) => void (error = thrown)));
+		const own =
+			customer === (old?.customer ?? '')
+				? customer
+				: customer.trim() &&
+					(await idOf(customer, stored?.domain ?? '', reading).catch(
+						(thrown: unknown) => void (error = thrown),
+					));
 		if (own === undefined) {
 			void toWrong();
 			return;
 		}
-		const saved = await settle(api.PUT('/v1/partners/{name}', { params: { path, header: ifMatch(stored) }, body: { title, customer: own, payout, paused, share: Number(fields.share), window: Number(fields.window), hold: Number(fields.hold), ...(stored?.domain ? { domain: stored.domain } : {}), ...(space ? { space } : {}) } }));
+		const saved = await settle(
+			api.PUT('/v1/partners/{name}', {
+				params: { path, header: ifMatch(stored) },
+				body: {
+					title,
+					customer: own,
+					payout,
+					paused,
+					share: Number(fields.share),
+					window: Number(fields.window),
+					hold: Number(fields.hold),
+					...(stored?.domain ? { domain: stored.domain } : {}),
+					...(space ? { space } : {}),
+				},
+			}),
+		);
 		error = saved.error;
 		stored = saved.data ?? stored;
 		if (saved.data && url.trim()) {
-			error = (await settle(api.POST('/v1/links', { body: { url: url.trim(), slug: saved.data.name, title, domain: saved.data.domain, space: saved.data.space, tags: [saved.data.tag], click_parameter: 'sclid' } }))).error;
+			error = (
+				await settle(
+					api.POST('/v1/links', {
+						body: {
+							url: url.trim(),
+							slug: saved.data.name,
+							title,
+							domain: saved.data.domain,
+							space: saved.data.space,
+							tags: [saved.data.tag],
+							click_parameter: 'sclid',
+						},
+					}),
+				)
+			).error;
 		}
 		if (!error) {
 			done(path.name);
@@ -66,22 +108,44 @@
 <Dialog open title={old ? w().edit : w().add} onclose={() => done()}>
 	<Field label={w().name} bind:value={fields.title} required />
 	{#if !old}
-		<Field label={w().ending} bind:value={name} required placeholder="li" error={(short || tried) && !fits ? w().endingHelp : isTaken(error, stored) ? settingsWords().taken(short) : undefined} />
+		<Field
+			label={w().ending}
+			bind:value={name}
+			required
+			placeholder="li"
+			error={(short || tried) && !fits
+				? w().endingHelp
+				: isTaken(error, stored)
+					? settingsWords().taken(short)
+					: undefined}
+		/>
 		<Field label={w().leads} bind:value={url} type="url" placeholder="https://" />
 	{/if}
 	{#if !stored && spaces.all.length}
 		<Choice label={w().space} options={[['', w().anySpace], ...spaces.options]} bind:value={space} />
 	{/if}
 	<div>
-		<Field label={w().share} type="number" bind:value={fields.share} error={fieldError(error, 'share')} /><Field label={w().window} type="number" bind:value={fields.window} error={fieldError(error, 'window')} /><Field label={w().hold} type="number" bind:value={fields.hold} error={fieldError(error, 'hold')} />
+		<Field label={w().share} type="number" bind:value={fields.share} error={fieldError(error, 'share')} /><Field
+			label={w().window}
+			type="number"
+			bind:value={fields.window}
+			error={fieldError(error, 'window')}
+		/><Field label={w().hold} type="number" bind:value={fields.hold} error={fieldError(error, 'hold')} />
 	</div>
 	<Field label={w().customer} bind:value={fields.customer} optional />
 	{#if fields.customer !== (old?.customer ?? '')}<Reading of={[fields.customer]} bind:value={reading} />{/if}
 	<Field label={w().payout} bind:value={fields.payout} optional />
 	{#if old}<label><input type="checkbox" bind:checked={paused} /> {w().paused}</label>{/if}
 	<p class="second soft">{w().why}</p>
-	{#if error && !isTaken(error, stored) && !onlyAt(error, ['share', 'window', 'hold'])}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	{#snippet actions()}<Button kind="bare" onclick={() => done()}>{common().close}</Button><Button kind="main" onclick={save}>{w().save}</Button>{/snippet}
+	{#if error && !isTaken(error, stored) && !onlyAt(error, ['share', 'window', 'hold'])}<Note kind="bad">
+			{errorMessage(error)}
+		</Note>{/if}
+	{#snippet actions()}<Button kind="bare" onclick={() => done()}>{common().close}</Button><Button
+			kind="main"
+			onclick={save}
+		>
+			{w().save}
+		</Button>{/snippet}
 </Dialog>
 
 <style>

@@ -19,7 +19,21 @@
 
 	async function save() {
 		const { title = '', domain, space, tag } = partner;
-		error = (await settle(api.POST('/v1/links', { body: { url: url.trim(), title, domain, space, tags: [tag], click_parameter: 'sclid', ...(slug.trim() ? { slug: slug.trim() } : {}) } }))).error;
+		error = (
+			await settle(
+				api.POST('/v1/links', {
+					body: {
+						url: url.trim(),
+						title,
+						domain,
+						space,
+						tags: [tag],
+						click_parameter: 'sclid',
+						...(slug.trim() ? { slug: slug.trim() } : {}),
+					},
+				}),
+			)
+		).error;
 		if (!error) {
 			done();
 		}
@@ -30,5 +44,11 @@
 	<Field label={w().leads} bind:value={url} type="url" placeholder="https://" required />
 	<Field label={customersWords().ending} before="{partner.domain}/" bind:value={slug} optional />
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button kind="main" disabled={!url.trim()} onclick={save}>{w().save}</Button>{/snippet}
+	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button
+			kind="main"
+			disabled={!url.trim()}
+			onclick={save}
+		>
+			{w().save}
+		</Button>{/snippet}
 </Dialog>

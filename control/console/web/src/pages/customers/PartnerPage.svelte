@@ -23,18 +23,36 @@
 		document.title = page?.title ?? w().partner;
 	}
 	void load();
-	const save = (url: string) => download(new Blob([Uint8Array.from(atob(url.split(',')[1] ?? ''), (c) => c.charCodeAt(0))], { type: 'image/png' }), 'qr.png');
+	const save = (url: string) =>
+		download(
+			new Blob([Uint8Array.from(atob(url.split(',')[1] ?? ''), (c) => c.charCodeAt(0))], { type: 'image/png' }),
+			'qr.png',
+		);
 </script>
 
 <main>
 	{#if page}
-		<header><h1>{escapeControls(page.from)}</h1><span class="second">{w().partner}</span></header>
+		<header>
+			<h1>{escapeControls(page.from)}</h1>
+			<span class="second">{w().partner}</span>
+		</header>
 		<Statement of={page} choose={load}>
 			{#each page.links ?? [] as l (l.url)}
 				<section>
 					{#if l.code}<img src={l.code} alt="" width="112" height="112" />{/if}
-					<div><strong>{w().mine}</strong><p class="soft clip">{l.url.replace(/^https?:\/\//, '')}</p><p class="second soft">{w().clicks(l.clicks, page.links?.length === 1 ? page.orders : undefined)}</p></div>
-					<CopyButton kind="main" text={l.url} name={w().copy} />{#if l.code}<Button icon="download" onclick={() => save(l.code ?? '')}>{w().saveCode}</Button>{/if}
+					<div>
+						<strong>{w().mine}</strong>
+						<p class="soft clip">{l.url.replace(/^https?:\/\//, '')}</p>
+						<p class="second soft">
+							{w().clicks(l.clicks, page.links?.length === 1 ? page.orders : undefined)}
+						</p>
+					</div>
+					<CopyButton kind="main" text={l.url} name={w().copy} />{#if l.code}<Button
+							icon="download"
+							onclick={() => save(l.code ?? '')}
+						>
+							{w().saveCode}
+						</Button>{/if}
 				</section>
 			{/each}
 		</Statement>

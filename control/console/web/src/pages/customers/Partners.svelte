@@ -73,8 +73,13 @@
 			await readOrphans();
 			return;
 		}
-		const of = (query: { month?: string }) => settle(api.GET('/v1/partners/{name}/statement', { params: { path, query } }));
-		const [one, two, current] = await Promise.all([settle(api.GET('/v1/partners/{name}', { params: { path } })), of(query), query.month ? of({}) : undefined]);
+		const of = (query: { month?: string }) =>
+			settle(api.GET('/v1/partners/{name}/statement', { params: { path, query } }));
+		const [one, two, current] = await Promise.all([
+			settle(api.GET('/v1/partners/{name}', { params: { path } })),
+			of(query),
+			query.month ? of({}) : undefined,
+		]);
 		[partner, statement, latest, error] = [one.data, two.data, (current ?? two).data, one.error ?? two.error];
 	}
 	$effect(() => follow(() => void read()));
@@ -88,7 +93,14 @@
 	async function judge(orders: string[], counts?: boolean) {
 		refused = undefined;
 		for (const order of orders) {
-			refused ??= (await settle(api.POST('/v1/partners/{name}/orders/{order}', { params: { path: { name, order } }, body: counts === undefined ? {} : { counts } }))).error;
+			refused ??= (
+				await settle(
+					api.POST('/v1/partners/{name}/orders/{order}', {
+						params: { path: { name, order } },
+						body: counts === undefined ? {} : { counts },
+					}),
+				)
+			).error;
 		}
 		await read();
 		if (counts !== undefined && !refused) {
@@ -97,7 +109,12 @@
 	}
 	async function pay() {
 		asking = undefined;
-		await change(api.POST('/v1/partners/{name}/payments', { params: { path }, body: { month: statement?.month ?? '', as_of: statement?.as_of ?? '', due: statement?.due ?? [] } }));
+		await change(
+			api.POST('/v1/partners/{name}/payments', {
+				params: { path },
+				body: { month: statement?.month ?? '', as_of: statement?.as_of ?? '', due: statement?.due ?? [] },
+			}),
+		);
 	}
 	async function remove() {
 		asking = undefined;
@@ -106,12 +123,27 @@
 			route.go('/customers/partners');
 		}
 	}
-	const due = $derived((statement?.due ?? []).filter((v) => v.amount > 0).map((v) => money(v, true)).join(' + '));
+	const due = $derived(
+		(statement?.due ?? [])
+			.filter((v) => v.amount > 0)
+			.map((v) => money(v, true))
+			.join(' + '),
+	);
 	/** A row for each currency; the orders are in the first. */
 	const rows = (p: Schemas['OwedBody']) => {
-		const sums = [p.due, p.held, p.paid].map((values) => new Map((values ?? []).map((v) => [v.currency, v.amount])));
+		const sums = [p.due, p.held, p.paid].map(
+			(values) => new Map((values ?? []).map((v) => [v.currency, v.amount])),
+		);
 		const currencies = [...new Set(sums.flatMap((of) => [...of.keys()]))];
-		return (currencies.length ? currencies : ['']).map((currency, i) => [p.partner, p.title, p.month, i ? '' : p.orders, ...sums.map((of) => of.get(currency) ?? ''), p.payout ?? '', currency]);
+		return (currencies.length ? currencies : ['']).map((currency, i) => [
+			p.partner,
+			p.title,
+			p.month,
+			i ? '' : p.orders,
+			...sums.map((of) => of.get(currency) ?? ''),
+			p.payout ?? '',
+			currency,
+		]);
 	};
 	const table = () => download(csv([w().columns, ...(owed ?? []).flatMap(rows)]), `${owed?.[0]?.month}.csv`);
 </script>
@@ -119,10 +151,19 @@
 <header>
 	<h1>{name ? escapeControls(partner?.title || name) : customersWords().title}</h1>
 	<span>
-		{#if !name && owed?.length}<input type="month" aria-label={w().month} value={owed[0]?.month} onchange={(event) => route.set({ month: event.currentTarget.value })} /><Button icon="download" onclick={table}>{w().table}</Button>{/if}
+		{#if !name && owed?.length}<input
+				type="month"
+				aria-label={w().month}
+				value={owed[0]?.month}
+				onchange={(event) => route.set({ month: event.currentTarget.value })}
+			/><Button icon="download" onclick={table}>{w().table}</Button>{/if}
 		{#if name && partner}<CopyButton text={partner.url} name={w().page} />{/if}
 		{#if session.may('put-partner')}
-			{#if name}<Button onclick={() => (editing = true)}>{w().edit}</Button><Button icon="trash" label={w().remove} onclick={() => (asking = 'remove')} />{:else}<Button kind="main" icon="plus" onclick={() => (editing = true)}>{w().add}</Button>{/if}
+			{#if name}<Button onclick={() => (editing = true)}>{w().edit}</Button><Button
+					icon="trash"
+					label={w().remove}
+					onclick={() => (asking = 'remove')}
+				/>{:else}<Button kind="main" icon="plus" onclick={() => (editing = true)}>{w().add}</Button>{/if}
 		{/if}
 	</span>
 </header>
@@ -132,17 +173,29 @@
 {#if name && statement && partner}
 	<div>
 		<section>
-			{#if waitsIn && waitsIn !== statement.month}<Note title={w().waitingAll(latest?.undecided ?? 0)}><a href="/customers/partners/{name}?month={waitsIn}">{w().review}</a></Note>{/if}
-			<Statement of={statement} choose={(month) => route.set({ month })} judge={session.may('judge-commission') ? judge : undefined} />
+			{#if waitsIn && waitsIn !== statement.month}<Note title={w().waitingAll(latest?.undecided ?? 0)}>
+					<a href="/customers/partners/{name}?month={waitsIn}">{w().review}</a>
+				</Note>{/if}
+			<Statement
+				of={statement}
+				choose={(month) => route.set({ month })}
+				judge={session.may('judge-commission') ? judge : undefined}
+			/>
 		</section>
 		<aside>
 			{#if due && session.may('pay-partner')}
 				<Button kind="main" onclick={() => (asking = 'pay')}>{w().pay(due)}</Button>
 				<p class="second soft">{w().paidHow}</p>
 			{/if}
-			{#each statement.links ?? [] as l (l.url)}<p><a href={l.url}>{l.url.replace(/^https?:\/\//, '')}</a><br /><span class="second soft">{w().clicks(l.clicks, statement.links?.length === 1 ? statement.orders : undefined)}</span></p>{/each}
+			{#each statement.links ?? [] as l (l.url)}<p>
+					<a href={l.url}>{l.url.replace(/^https?:\/\//, '')}</a><br /><span class="second soft">
+						{w().clicks(l.clicks, statement.links?.length === 1 ? statement.orders : undefined)}
+					</span>
+				</p>{/each}
 			{#if partner.space}<p class="second soft">{w().onlyIn(spaces.title(partner.space))}</p>{/if}
-			{#if session.may('create-link')}<Button icon="plus" onclick={() => (linking = true)}>{w().addLink}</Button>{/if}
+			{#if session.may('create-link')}<Button icon="plus" onclick={() => (linking = true)}>
+					{w().addLink}
+				</Button>{/if}
 			<p class="second soft">{w().unconfirmed}</p>
 			<Button onclick={() => (connecting = true)}>{resultsWords().connect}</Button>
 		</aside>
@@ -150,23 +203,62 @@
 {:else if owed?.length && !name}
 	<ul>
 		{#each owed as p (p.partner)}
-			<li><a href="/customers/partners/{p.partner}?month={p.month}"><strong>{escapeControls(p.title)}</strong><span class="soft">{w().orders(p.orders)}</span><span>{w().states.payable} {all(p.due, true)}</span><span class="soft">{w().held} {all(p.held, true)}</span><span class="soft">{w().states.paid} {all(p.paid, true)}</span></a>
+			<li>
+				<a href="/customers/partners/{p.partner}?month={p.month}">
+					<strong>{escapeControls(p.title)}</strong><span class="soft">{w().orders(p.orders)}</span><span>
+						{w().states.payable}
+						{all(p.due, true)}
+					</span><span class="soft">{w().held} {all(p.held, true)}</span><span class="soft">
+						{w().states.paid}
+						{all(p.paid, true)}
+					</span>
+				</a>
 				{#if orphans.includes(p.partner)}<p><State kind="paused">{orphanWords().state}</State></p>{/if}
-				{#if p.undecided}<a class="undecided" href="/customers/partners/{p.partner}?month={p.undecided_from}">{w().waiting(p.undecided)}</a>{/if}
+				{#if p.undecided}<a class="undecided" href="/customers/partners/{p.partner}?month={p.undecided_from}">
+						{w().waiting(p.undecided)}
+					</a>{/if}
 			</li>
 		{/each}
 	</ul>
 	<p class="second soft">{w().why}</p>
-{:else if owed && !name}<Empty title={w().none}>{sentences(w().noneText, w().why)}</Empty>{:else if !error}<Loading />{/if}
+{:else if owed && !name}<Empty title={w().none}>{sentences(w().noneText, w().why)}</Empty>{:else if !error}<Loading
+	/>{/if}
 {#if asking}
-	<Dialog open title={asking === 'pay' ? w().pay(due) : `${w().remove}: ${name}`} onclose={() => (asking = undefined)}>
+	<Dialog
+		open
+		title={asking === 'pay' ? w().pay(due) : `${w().remove}: ${name}`}
+		onclose={() => (asking = undefined)}
+	>
 		<p>{asking === 'pay' ? w().paidHow : w().removeHow}</p>
-		{#snippet actions()}<Button kind="bare" onclick={() => (asking = undefined)}>{common().cancel}</Button><Button kind="final" onclick={asking === 'pay' ? pay : remove}>{asking === 'pay' ? w().save : w().remove}</Button>{/snippet}
+		{#snippet actions()}<Button kind="bare" onclick={() => (asking = undefined)}>{common().cancel}</Button><Button
+				kind="final"
+				onclick={asking === 'pay' ? pay : remove}
+			>
+				{asking === 'pay' ? w().save : w().remove}
+			</Button>{/snippet}
 	</Dialog>
 {/if}
-{#if connecting}<Connect links={[]} domain={partner?.domain} currency={statement?.lines?.[0]?.currency} done={() => (connecting = false)} />{/if}
-{#if linking && partner}<PartnerLink {partner} done={() => { linking = false; void read(); }} />{/if}
-{#if editing}<PartnerForm partner={name ? partner : undefined} done={(made) => { editing = false; if (made && !name) route.go(`/customers/partners/${made}`); else void read(); }} />{/if}
+{#if connecting}<Connect
+		links={[]}
+		domain={partner?.domain}
+		currency={statement?.lines?.[0]?.currency}
+		done={() => (connecting = false)}
+	/>{/if}
+{#if linking && partner}<PartnerLink
+		{partner}
+		done={() => {
+			linking = false;
+			void read();
+		}}
+	/>{/if}
+{#if editing}<PartnerForm
+		partner={name ? partner : undefined}
+		done={(made) => {
+			editing = false;
+			if (made && !name) route.go(`/customers/partners/${made}`);
+			else void read();
+		}}
+	/>{/if}
 
 <style>
 	header,

@@ -12,7 +12,14 @@
 	}
 </script>
 
-<label><input type="file" class="visually-hidden" accept=".csv,.txt,.tsv,.xlsx" onchange={(event) => choose(event.currentTarget.files?.[0])} />{label}</label>
+<label>
+	<input
+		type="file"
+		class="visually-hidden"
+		accept=".csv,.txt,.tsv,.xlsx"
+		onchange={(event) => choose(event.currentTarget.files?.[0])}
+	/>{label}
+</label>
 {#if name}<span class="second soft">{escapeControls(name)}</span>{/if}
 
 <style>

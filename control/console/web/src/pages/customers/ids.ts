@@ -21,15 +21,24 @@ const bytes = (text: string): BufferSource => new TextEncoder().encode(text);
 export const usual = (): Reading => ({ country: language.code === 'zh' ? '86' : '', own: false });
 
 /** Whether any of these numbers need somebody to say how they are read. */
-export const unsure = (people: string[]): boolean => people.some((name) => doubtful(name, language.code === 'zh' ? '86' : '1'));
+export const unsure = (people: string[]): boolean =>
+	people.some((name) => doubtful(name, language.code === 'zh' ? '86' : '1'));
 
 /** The ids of a domain's customers by what a table or somebody calls them. Numbers that are hidden or rounded have
  * none. An empty domain is the one that the API takes for requests that name none. */
-export async function idsOf(people: Iterable<string>, domain: string, { country, own }: Reading): Promise<Map<string, string>> {
+export async function idsOf(
+	people: Iterable<string>,
+	domain: string,
+	{ country, own }: Reading,
+): Promise<Map<string, string>> {
 	const ids = new Map<string, string>();
 	const secrets = new Map<string, string[]>(); // each with the ways in which the table writes it
 	for (const name of new Set(people)) {
-		const plain = name.normalize('NFKC').replace(/\p{Cf}/gu, '').trim().replace(/^'/, '');
+		const plain = name
+			.normalize('NFKC')
+			.replace(/\p{Cf}/gu, '')
+			.trim()
+			.replace(/^'/, '');
 		const hidden = nobody.test(plain) || rounded.test(plain);
 		const secret = hidden ? undefined : telling(plain, { country: country.replace(/\D/g, ''), own });
 		if (secret === '') {
@@ -49,13 +58,22 @@ export async function idsOf(people: Iterable<string>, domain: string, { country,
 	if (!globalThis.crypto.subtle) {
 		throw { detail: w().insecure };
 	}
-	const key = await crypto.subtle.importKey('raw', Uint8Array.from(data.key.match(/../g) ?? [], (b) => parseInt(b, 16)), { name: 'HMAC', hash: 'SHA-256' }, false, ['sign']);
+	const key = await crypto.subtle.importKey(
+		'raw',
+		Uint8Array.from(data.key.match(/../g) ?? [], (b) => parseInt(b, 16)),
+		{ name: 'HMAC', hash: 'SHA-256' },
+		false,
+		['sign'],
+	);
 	const add = async ([secret, written]: [string, string[]]) => {
-		const id = Array.from(new Uint8Array(await crypto.subtle.sign('HMAC', key, bytes(secret))), (b) => b.toString(16).padStart(2, '0')).join('');
+		const id = Array.from(new Uint8Array(await crypto.subtle.sign('HMAC', key, bytes(secret))), (b) =>
+			b.toString(16).padStart(2, '0'),
+		).join('');
 		written.forEach((name) => ids.set(name, id));
 		return [id, (written[0] ?? '').replace(/^'/, '')] as const;
 	};
-	for (let i = 0, all = [...secrets]; i < all.length; i += 5000) { // one after the other, a big table would take minutes
+	for (let i = 0, all = [...secrets]; i < all.length; i += 5000) {
+		// one after the other, a big table would take minutes
 		const added = await Promise.all(all.slice(i, i + 5000).map(add));
 		added.forEach(([id, name]) => names.set(id, name)); // at once: after each change, pages look for all their customers
 	}

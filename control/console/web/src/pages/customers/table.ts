@@ -5,7 +5,12 @@ export async function readTable(file: Blob): Promise<string[][] | undefined> {
 	const rows = await rowsOf(file);
 	const filled = (row: string[]) => row.filter(Boolean).length;
 	const widest = Math.max(...(rows ?? []).slice(0, 50).map(filled));
-	return rows?.slice(Math.max(0, rows.findIndex((row) => filled(row) > widest / 2)));
+	return rows?.slice(
+		Math.max(
+			0,
+			rows.findIndex((row) => filled(row) > widest / 2),
+		),
+	);
 }
 
 /** The rows of a workbook's first sheet, or of text in UTF-8, UTF-16 or GB18030. Merged cells have their value in the
@@ -34,9 +39,10 @@ function split(text: string): string[][] {
 	const separator = [',', ';', '\t'].sort((a, b) => first.split(b).length - first.split(a).length)[0];
 	const rows: string[][] = [];
 	let row: string[] = [];
-	for (let at = 0; at <= text.length; ) {
+	for (let at = 0; at <= text.length;) {
 		let cell = '';
-		while (text[at] === '"') { // a quote within is doubled
+		while (text[at] === '"') {
+			// a quote within is doubled
 			const end = text.indexOf('"', at + 1);
 			cell += (cell && '"') + text.slice(at + 1, end < 0 ? undefined : end);
 			at = end < 0 ? text.length : end + 1;
@@ -69,11 +75,21 @@ async function unpack(zip: Uint8Array, name: RegExp): Promise<string> {
 		const length = data.getUint16(at + 28, true);
 		const path = new TextDecoder().decode(zip.subarray(at + 46, at + 46 + length));
 		if (name.test(path)) {
-			found.push([path, data.getUint32(at + 42, true), data.getUint32(at + 20, true), data.getUint16(at + 10, true)]);
+			found.push([
+				path,
+				data.getUint32(at + 42, true),
+				data.getUint32(at + 20, true),
+				data.getUint16(at + 10, true),
+			]);
 		}
 		at += 46 + length + data.getUint16(at + 30, true) + data.getUint16(at + 32, true);
 	}
-	const [, head, size, method] = found.sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))[0] ?? ['', 0, 0, -1];
+	const [, head, size, method] = found.sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))[0] ?? [
+		'',
+		0,
+		0,
+		-1,
+	];
 	if (method < 0) {
 		return '';
 	}
@@ -84,23 +100,42 @@ async function unpack(zip: Uint8Array, name: RegExp): Promise<string> {
 
 const entities: Record<string, string> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 const plain = (xml: string): string =>
-	[...xml.replace(/<rPh.*?<\/rPh>/gs, '').matchAll(/<t(?: [^>]*)?>([^<]*)<\/t>/g)].map((t) => t[1]).join('')
-		.replace(/&(#x?)?(\w+);/g, (all, code, name) => (code ? String.fromCodePoint(parseInt(name, code === '#x' ? 16 : 10)) : (entities[name] ?? all)));
+	[...xml.replace(/<rPh.*?<\/rPh>/gs, '').matchAll(/<t(?: [^>]*)?>([^<]*)<\/t>/g)]
+		.map((t) => t[1])
+		.join('')
+		.replace(/&(#x?)?(\w+);/g, (all, code, name) =>
+			code ? String.fromCodePoint(parseInt(name, code === '#x' ? 16 : 10)) : (entities[name] ?? all),
+		);
 
 /** A number as people see it: workbooks have 59.899999999999999 for 59.9. Long ones stay, as they may be rounded ids. A
  * third decimal gets a fourth, or it would look like thousands. */
-const decimal = (value: string) => (/[.e]/i.test(value) && Math.abs(Number(value)) < 1e15 ? String(Number(Number(value).toPrecision(15))).replace(/\.\d{3}$/, '$&0') : value);
+const decimal = (value: string) =>
+	/[.e]/i.test(value) && Math.abs(Number(value)) < 1e15
+		? String(Number(Number(value).toPrecision(15))).replace(/\.\d{3}$/, '$&0')
+		: value;
 
 async function workbook(zip: Uint8Array): Promise<string[][]> {
-	const texts = [...(await unpack(zip, /^xl\/sharedStrings\.xml$/)).matchAll(/<si>(.*?)<\/si>/gs)].map((one) => plain(one[1] ?? ''));
+	const texts = [...(await unpack(zip, /^xl\/sharedStrings\.xml$/)).matchAll(/<si>(.*?)<\/si>/gs)].map((one) =>
+		plain(one[1] ?? ''),
+	);
 	const sheet = await unpack(zip, /^xl\/worksheets\/sheet\d*\.xml$/);
 	const rows: string[][] = [];
 	for (const [, cells = ''] of sheet.matchAll(/<row\b[^>]*>(.*?)<\/row>/gs)) {
 		const row: string[] = [];
-		for (const [, column = '', type = '', content = ''] of cells.matchAll(/<c\b(?=[^>]*\br="([A-Z]+))(?=(?:[^>]*\bt="(\w+))?)[^>]*?(?:\/>|>(.*?)<\/c>)/gs)) {
+		for (const [, column = '', type = '', content = ''] of cells.matchAll(
+			/<c\b(?=[^>]*\br="([A-Z]+))(?=(?:[^>]*\bt="(\w+))?)[^>]*?(?:\/>|>(.*?)<\/c>)/gs,
+		)) {
 			const value = /<v>([^<]*)<\/v>/.exec(content)?.[1] ?? '';
 			const at = [...column].reduce((n, letter) => 26 * n + letter.charCodeAt(0) - 64, 0) - 1;
-			row[at] = (type === 's' ? (texts[Number(value)] ?? '') : type === 'inlineStr' ? plain(content) : type === '' || type === 'n' ? decimal(value) : value).trim();
+			row[at] = (
+				type === 's'
+					? (texts[Number(value)] ?? '')
+					: type === 'inlineStr'
+						? plain(content)
+						: type === '' || type === 'n'
+							? decimal(value)
+							: value
+			).trim();
 		}
 		if (row.some(Boolean)) {
 			rows.push(Array.from(row, (cell) => cell ?? ''));

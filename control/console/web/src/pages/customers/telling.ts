@@ -12,7 +12,8 @@ export interface Reading {
 /** What spreadsheets make of long numbers: many have the same. */
 export const rounded = /^\d([.,]\d+)?e\+\d+$/i;
 /** What stands in tables for nobody; also numbers with an extension, which marketplaces lend to many buyers. */
-export const nobody = /\*|^([-–—/.]+|无|未知|n\/?a|null|none)$|(?:\d\W*){7}(?:转|轉|分机|分機|ext|x|#|durchwahl)\w*[\s.:]*\d{1,6}$|(?<!\d)1[3-9]\d{9}\s*[-,]\s*\d{1,6}$/i;
+export const nobody =
+	/\*|^([-–—/.]+|无|未知|n\/?a|null|none)$|(?:\d\W*){7}(?:转|轉|分机|分機|ext|x|#|durchwahl)\w*[\s.:]*\d{1,6}$|(?<!\d)1[3-9]\d{9}\s*[-,]\s*\d{1,6}$/i;
 /** Keyed hashes, UUIDs and the like, and numbers that are too long for a phone. */
 const machine = /^(?=.*\d[a-f]+\d)[\da-f-]{24,}$|^(?!\d{18}$)\d{16,}$/i;
 const mail = /[^\s<>()[\]:;,"']+@[^\s<>()[\]:;,"']+\.[^\s<>()[\]:;,"']+/;
@@ -28,11 +29,23 @@ export const doubtful = (name: string, home: string): boolean => {
 /** What has to be hashed of what people call a customer. Undefined: it is an id; empty: a phone number from an unknown country. */
 export function telling(name: string, { country, own }: Reading): string | undefined {
 	const text = name.replace(/\.0$|\(0\)/g, '');
-	if (/@|(?!\d)\p{Nd}/u.test(text)) { // also digits of other scripts
+	if (/@|(?!\d)\p{Nd}/u.test(text)) {
+		// also digits of other scripts
 		return (mail.exec(text)?.[0] ?? text).toLowerCase();
 	}
-	const written = [...(text.match(/\+?\d(?:[^\p{L}\p{N}+]*\d)*(?:x(?!\p{L}))?/giu) ?? []), ...(text.match(/\d{11,}/g) ?? [])];
-	const numbers = machine.test(text) ? [] : written.map((n) => n.replace(/[^+\dx]/gi, '').replace(/^00(?=[1-9]\d{8})/, '+').replace(/(?<!^\d{17})x$/i, '').toLowerCase());
+	const written = [
+		...(text.match(/\+?\d(?:[^\p{L}\p{N}+]*\d)*(?:x(?!\p{L}))?/giu) ?? []),
+		...(text.match(/\d{11,}/g) ?? []),
+	];
+	const numbers = machine.test(text)
+		? []
+		: written.map((n) =>
+				n
+					.replace(/[^+\dx]/gi, '')
+					.replace(/^00(?=[1-9]\d{8})/, '+')
+					.replace(/(?<!^\d{17})x$/i, '')
+					.toLowerCase(),
+			);
 	for (const n of numbers) {
 		const chinese = country !== '1' || own ? mobile.exec(n)?.[1] : undefined; // Americans write 1 310 555 0123
 		if (chinese || /^\+\d{7,}$|^\d{17}[\dx]$/.test(n)) {
@@ -43,5 +56,7 @@ export function telling(name: string, { country, own }: Reading): string | undef
 	if (!long || (own && /^(?!0[1-9])[\w-]+$/.test(text))) {
 		return undefined;
 	}
-	return country && (long.length > 10 && long.startsWith(country) ? `+${long}` : `+${country}${long.replace(/^0/, '')}`);
+	return (
+		country && (long.length > 10 && long.startsWith(country) ? `+${long}` : `+${country}${long.replace(/^0/, '')}`)
+	);
 }

@@ -28,9 +28,15 @@
 	let turn = 0;
 
 	const title = (r: Schemas['AuditRecord']) => operationName(r.operation ?? r.entities?.[0]?.action ?? '');
-	const author = (r: Schemas['AuditRecord']) => `${who(r.actor, r.actor_name ?? r.token) || r.actor}${r.address ? ` · ${r.address}` : ''}`;
+	const author = (r: Schemas['AuditRecord']) =>
+		`${who(r.actor, r.actor_name ?? r.token) || r.actor}${r.address ? ` · ${r.address}` : ''}`;
 	const says = (r: Schemas['AuditRecord'], q: string) =>
-		[title(r), author(r), moment(r.time).replaceAll('\u2060', '').replaceAll('\u00a0', ' '), ...(r.entities ?? []).flatMap((e) => [e.name ?? '', sumUp(e.summary ?? '')])].some((text) => text.toLowerCase().includes(q.toLowerCase()));
+		[
+			title(r),
+			author(r),
+			moment(r.time).replaceAll('\u2060', '').replaceAll('\u00a0', ' '),
+			...(r.entities ?? []).flatMap((e) => [e.name ?? '', sumUp(e.summary ?? '')]),
+		].some((text) => text.toLowerCase().includes(q.toLowerCase()));
 
 	/** The server knows no person or thing with exactly this name, so the page looks through what it would show. */
 	let byText = false;
@@ -43,7 +49,11 @@
 		let found: Schemas['AuditRecord'][] = [];
 		for (let i = 0; i < (byText ? maxTextPages : maxShortPages) && found.length < 25; i++) {
 			const from: string | undefined = replace && i === 0 ? undefined : cursor;
-			const query = { limit: byText ? 500 : 50, ...(from ? { cursor: from } : {}), ...(q && !byText ? (/[./]/.test(q) ? { entity: q } : { token: q }) : {}) };
+			const query = {
+				limit: byText ? 500 : 50,
+				...(from ? { cursor: from } : {}),
+				...(q && !byText ? (/[./]/.test(q) ? { entity: q } : { token: q }) : {}),
+			};
 			const answer = await settle(api.GET('/v1/audit', { params: { query } }));
 			if (mine !== turn) {
 				return;
@@ -68,10 +78,13 @@
 
 	$effect(() => {
 		const q = asked.trim();
-		const timer = setTimeout(() => {
-			route.set({ q });
-			void read(true);
-		}, untrack(() => records.length) || q ? 250 : 0);
+		const timer = setTimeout(
+			() => {
+				route.set({ q });
+				void read(true);
+			},
+			untrack(() => records.length) || q ? 250 : 0,
+		);
 		return () => clearTimeout(timer);
 	});
 
@@ -91,7 +104,9 @@
 		<Button icon="download" href="/v1/audit/export" download="audit.ndjson">{w().download}</Button>
 	</div>
 </header>
-{#if proof}<Note kind={proof.ok ? 'warn' : 'bad'} title={proof.ok ? w().verified(proof.records) : w().forged}>{proof.problem ?? ''}</Note>{/if}
+{#if proof}<Note kind={proof.ok ? 'warn' : 'bad'} title={proof.ok ? w().verified(proof.records) : w().forged}>
+		{proof.problem ?? ''}
+	</Note>{/if}
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 <div class="find"><Field label={w().filterBy} bind:value={asked} type="search" /></div>
 <ol>
@@ -100,9 +115,15 @@
 			<div>
 				<strong>{title(record)}</strong>
 				{#each (record.entities ?? []).slice(0, 3) as entity, i (i)}
-					<p><span>{escapeControls(entity.name ?? '')}</span> <span class="soft">{sumUp(entity.summary ?? '')}</span>{#if entity.refusal} <span class="bad">{w().refused}: {escapeControls(entity.refusal)}</span>{/if}</p>
+					<p>
+						<span>{escapeControls(entity.name ?? '')}</span>
+						<span class="soft">{sumUp(entity.summary ?? '')}</span>{#if entity.refusal}
+							<span class="bad">{w().refused}: {escapeControls(entity.refusal)}</span>{/if}
+					</p>
 				{/each}
-				{#if (record.entities?.length ?? 0) + (record.more ?? 0) > 3}<p class="second">{w().andMore((record.entities?.length ?? 0) + (record.more ?? 0) - 3)}</p>{/if}
+				{#if (record.entities?.length ?? 0) + (record.more ?? 0) > 3}<p class="second">
+						{w().andMore((record.entities?.length ?? 0) + (record.more ?? 0) - 3)}
+					</p>{/if}
 			</div>
 			<span class="soft who">{author(record)}</span>
 			<span class="soft whole">{moment(record.time)}</span>
@@ -110,7 +131,9 @@
 	{/each}
 </ol>
 {#if !records.length && whole && !busy && !error}<Empty title={asked.trim() ? w().noMatch : w().none} />{/if}
-{#if !whole && (records.length || (cursor && !busy))}<div class="more"><Button {busy} onclick={() => read(false)}>{w().more}</Button></div>{/if}
+{#if !whole && (records.length || (cursor && !busy))}<div class="more">
+		<Button {busy} onclick={() => read(false)}>{w().more}</Button>
+	</div>{/if}
 
 <style>
 	header {

@@ -33,7 +33,14 @@
 	const found = $derived(edges && cluster ? alarms(edges, cluster, certificates, gone) : []);
 	const sum = (of: (edge: Edge) => number) => (edges ?? []).reduce((total, edge) => total + of(edge), 0);
 	const wellEdges = $derived((edges ?? []).filter((e) => stateOf(e) === 'live').length);
-	const nodes = $derived([...(cluster?.nodes ?? [])].sort((a, b) => Number(a.healthy) - Number(b.healthy) || Number(b.leader) - Number(a.leader) || a.id.localeCompare(b.id)));
+	const nodes = $derived(
+		[...(cluster?.nodes ?? [])].sort(
+			(a, b) =>
+				Number(a.healthy) - Number(b.healthy) ||
+				Number(b.leader) - Number(a.leader) ||
+				a.id.localeCompare(b.id),
+		),
+	);
 	const figures = $derived(measured(edges ?? [], cluster?.nodes ?? []));
 	/** What the figures were at each update, the oldest first. */
 	let past: number[][] = $state.raw([]);
@@ -49,7 +56,12 @@
 	onMount(() => {
 		void read();
 		if (session.may('get-click-totals')) {
-			void settle(api.GET('/v1/stats/totals', { params: { query: { days: 7 } } })).then(({ data }) => (hints = (data?.hints ?? []).filter((h) => h.kind in hintWords().hints && h.kind !== 'not_finalized')));
+			void settle(api.GET('/v1/stats/totals', { params: { query: { days: 7 } } })).then(
+				({ data }) =>
+					(hints = (data?.hints ?? []).filter(
+						(h) => h.kind in hintWords().hints && h.kind !== 'not_finalized',
+					)),
+			);
 		}
 		let events: EventSource;
 		let retry: ReturnType<typeof setTimeout> | undefined;
@@ -93,10 +105,24 @@
 
 {#if edges && cluster}
 	<dl>
-		<div><dt>{w().rate}</dt><dd>{rate(sum((e) => e.visits_per_second))}</dd></div>
-		<div><dt>{w().errors}</dt><dd class:bad={sum((e) => e.errors_per_second) >= 0.1}>{rate(sum((e) => e.errors_per_second))}</dd></div>
-		<div><dt>{w().edges}</dt><dd>{number(edges.length + gone.length)}</dd><dd class="second">{w().of(wellEdges, edges.length + gone.length)}</dd></div>
-		<div><dt>{w().nodes}</dt><dd>{number(nodes.length)}</dd><dd class="second">{w().of(nodes.filter((n) => n.healthy).length, nodes.length)}</dd></div>
+		<div>
+			<dt>{w().rate}</dt>
+			<dd>{rate(sum((e) => e.visits_per_second))}</dd>
+		</div>
+		<div>
+			<dt>{w().errors}</dt>
+			<dd class:bad={sum((e) => e.errors_per_second) >= 0.1}>{rate(sum((e) => e.errors_per_second))}</dd>
+		</div>
+		<div>
+			<dt>{w().edges}</dt>
+			<dd>{number(edges.length + gone.length)}</dd>
+			<dd class="second">{w().of(wellEdges, edges.length + gone.length)}</dd>
+		</div>
+		<div>
+			<dt>{w().nodes}</dt>
+			<dd>{number(nodes.length)}</dd>
+			<dd class="second">{w().of(nodes.filter((n) => n.healthy).length, nodes.length)}</dd>
+		</div>
 	</dl>
 	<dl class="small">
 		{#each figures as figure, i (i)}
@@ -105,7 +131,9 @@
 				<dt>{figure.name}</dt>
 				<dd>{figure.text}</dd>
 				{#if most && past.length > 1}
-					<svg viewBox="0 0 {past.length - 1} 1" preserveAspectRatio="none" aria-hidden="true"><polyline points={past.map((p, x) => `${x},${1 - (p[i] ?? 0) / most}`).join(' ')} /></svg>
+					<svg viewBox="0 0 {past.length - 1} 1" preserveAspectRatio="none" aria-hidden="true">
+						<polyline points={past.map((p, x) => `${x},${1 - (p[i] ?? 0) / most}`).join(' ')} />
+					</svg>
 				{/if}
 				<dd class="second">{figure.where}</dd>
 			</div>
@@ -115,9 +143,13 @@
 	<section class="look">
 		{#if found.length + hints.length}
 			<h2>{w().look}</h2>
-			{#each hints as hint (hint.kind)}<Note title={hintWords().hints[hint.kind]?.[0] ?? ''}>{hintWords().hints[hint.kind]?.[1] ?? ''}</Note>{/each}
+			{#each hints as hint (hint.kind)}<Note title={hintWords().hints[hint.kind]?.[0] ?? ''}>
+					{hintWords().hints[hint.kind]?.[1] ?? ''}
+				</Note>{/each}
 			{#each found as alarm, i (i)}
-				<Note kind={alarm.bad ? 'bad' : 'warn'} title={alarm.title}>{[alarm.detail, alarm.way].filter(Boolean).join(' ')}</Note>
+				<Note kind={alarm.bad ? 'bad' : 'warn'} title={alarm.title}>
+					{[alarm.detail, alarm.way].filter(Boolean).join(' ')}
+				</Note>
 			{/each}
 		{:else}
 			<h2>{w().allWell}</h2>
@@ -128,7 +160,15 @@
 	<section>
 		<h2>{w().edges}</h2>
 		<table>
-			<thead><tr><th>{w().edge}</th><th>{w().state}</th><th class="n">{w().visits}</th><th class="n">{w().wrong}</th><th class="n">{w().lag}</th><th class="wide">{w().filters}</th><th class="wide">{w().version}</th></tr></thead>
+			<thead>
+				<tr>
+					<th>{w().edge}</th><th>{w().state}</th><th class="n">{w().visits}</th><th class="n">
+						{w().wrong}
+					</th><th class="n">{w().lag}</th><th class="wide">{w().filters}</th><th class="wide">
+						{w().version}
+					</th>
+				</tr>
+			</thead>
 			<tbody>
 				{#each gone as edge (edge.id)}
 					<tr>
@@ -148,7 +188,12 @@
 						<td class="n">{rate(edge.visits_per_second)}</td>
 						<td class="n">{rate(edge.errors_per_second)}</td>
 						<td class="n">{w().seconds(edge.lag_seconds)}</td>
-						<td class="wide soft">{(edge.filters ?? []).filter((f) => f.version).map((f) => `${f.name} ${f.version}`).join(', ')}</td>
+						<td class="wide soft">
+							{(edge.filters ?? [])
+								.filter((f) => f.version)
+								.map((f) => `${f.name} ${f.version}`)
+								.join(', ')}
+						</td>
 						<td class="wide soft">{edge.version}</td>
 					</tr>
 				{/each}
@@ -159,12 +204,22 @@
 	<section>
 		<h2>{w().nodes}</h2>
 		<table>
-			<thead><tr><th>{w().node}</th><th>{w().state}</th><th class="wide">{w().role}</th><th class="n">{w().lag}</th><th class="n">{w().edges}</th><th class="wide">{w().version}</th></tr></thead>
+			<thead>
+				<tr>
+					<th>{w().node}</th><th>{w().state}</th><th class="wide">{w().role}</th><th class="n">
+						{w().lag}
+					</th><th class="n">{w().edges}</th><th class="wide">{w().version}</th>
+				</tr>
+			</thead>
 			<tbody>
 				{#each nodes as node (node.id)}
 					<tr>
 						<td><strong>{node.id}</strong></td>
-						<td><State kind={node.healthy ? 'live' : node.catching_up ? 'soon' : 'broken'}>{node.healthy ? w().well : node.catching_up ? w().catchingUp : w().away}</State></td>
+						<td>
+							<State kind={node.healthy ? 'live' : node.catching_up ? 'soon' : 'broken'}>
+								{node.healthy ? w().well : node.catching_up ? w().catchingUp : w().away}
+							</State>
+						</td>
 						<td class="wide soft">{node.leader ? w().leader : node.voter ? w().voter : w().standby}</td>
 						<td class="n">{w().changes(node.behind)}</td>
 						<td class="n">{number(node.edges)}</td>

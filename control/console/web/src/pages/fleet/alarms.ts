@@ -16,9 +16,11 @@ export interface Alarm {
 
 export const rate = (n: number): string => (n > 0 && n < 10 ? n.toFixed(1) : number(Math.round(n)));
 
-const broken = (edge: Edge): boolean => !!edge.last_error || edge.duplicate || (edge.filters ?? []).some((f) => f.error) || edge.errors_per_second >= 0.1;
+const broken = (edge: Edge): boolean =>
+	!!edge.last_error || edge.duplicate || (edge.filters ?? []).some((f) => f.error) || edge.errors_per_second >= 0.1;
 
-export const stateOf = (edge: Edge): 'live' | 'soon' | 'broken' => (broken(edge) ? 'broken' : edge.stale ? 'soon' : 'live');
+export const stateOf = (edge: Edge): 'live' | 'soon' | 'broken' =>
+	broken(edge) ? 'broken' : edge.stale ? 'soon' : 'live';
 
 /** Unhealthy edges first, then by name. */
 export function sorted(edges: Edge[]): Edge[] {
@@ -26,7 +28,12 @@ export function sorted(edges: Edge[]): Edge[] {
 	return [...edges].sort((a, b) => order[stateOf(a)] - order[stateOf(b)] || a.id.localeCompare(b.id));
 }
 
-export function alarms(edges: Edge[] | undefined, cluster: Schemas['ClusterStatus'] | undefined, certificates: Schemas['ManagedCertificate'][] = [], gone: Schemas['LostEdge'][] = []): Alarm[] {
+export function alarms(
+	edges: Edge[] | undefined,
+	cluster: Schemas['ClusterStatus'] | undefined,
+	certificates: Schemas['ManagedCertificate'][] = [],
+	gone: Schemas['LostEdge'][] = [],
+): Alarm[] {
 	const w = fleetWords();
 	const found: Alarm[] = [];
 	if (cluster && !cluster.leader) {
@@ -34,14 +41,23 @@ export function alarms(edges: Edge[] | undefined, cluster: Schemas['ClusterStatu
 	}
 	for (const node of cluster?.nodes ?? []) {
 		if (!node.healthy && !node.catching_up) {
-			found.push({ bad: true, title: w.nodeAway(node.id), way: w.nodeAwayDo, ...(node.error ? { detail: escapeControls(node.error) } : {}) });
+			found.push({
+				bad: true,
+				title: w.nodeAway(node.id),
+				way: w.nodeAwayDo,
+				...(node.error ? { detail: escapeControls(node.error) } : {}),
+			});
 		}
 	}
 	if (edges && !edges.length) {
 		found.push({ bad: true, title: w.noEdges, way: w.noEdgesDo });
 	}
 	for (const edge of gone) {
-		found.push({ bad: false, title: w.lostEdge(edge.id, moment(edge.since)), way: w.lostDo(escapeControls(edge.id)) });
+		found.push({
+			bad: false,
+			title: w.lostEdge(edge.id, moment(edge.since)),
+			way: w.lostDo(escapeControls(edge.id)),
+		});
 	}
 	for (const edge of edges ?? []) {
 		if (edge.duplicate) {
@@ -49,11 +65,21 @@ export function alarms(edges: Edge[] | undefined, cluster: Schemas['ClusterStatu
 		}
 		for (const filter of edge.filters ?? []) {
 			if (filter.error) {
-				found.push({ bad: true, title: w.filter(edge.id, filter.name, filter.version), detail: escapeControls(filter.error), way: w.filterDo });
+				found.push({
+					bad: true,
+					title: w.filter(edge.id, filter.name, filter.version),
+					detail: escapeControls(filter.error),
+					way: w.filterDo,
+				});
 			}
 		}
 		if (edge.last_error) {
-			found.push({ bad: true, title: w.failing(edge.id), detail: escapeControls(edge.last_error), way: w.failingDo });
+			found.push({
+				bad: true,
+				title: w.failing(edge.id),
+				detail: escapeControls(edge.last_error),
+				way: w.failingDo,
+			});
 		} else if (edge.errors_per_second >= 0.1) {
 			found.push({ bad: true, title: w.errorsOf(edge.id, rate(edge.errors_per_second)), way: w.failingDo });
 		}
@@ -64,8 +90,10 @@ export function alarms(edges: Edge[] | undefined, cluster: Schemas['ClusterStatu
 	for (const held of certificates) {
 		const why = held.held_up;
 		found.push({
-			bad: held.state !== 'valid', title: held.state === 'valid' ? w.notRenewed(held.name) : w.noCertificate(held.name),
-			way: w.certificateDo[why?.problem ?? ''] ?? w.certificateElse, ...(why ? { detail: escapeControls(why.detail) } : {}),
+			bad: held.state !== 'valid',
+			title: held.state === 'valid' ? w.notRenewed(held.name) : w.noCertificate(held.name),
+			way: w.certificateDo[why?.problem ?? ''] ?? w.certificateElse,
+			...(why ? { detail: escapeControls(why.detail) } : {}),
 		});
 	}
 	return [...found, ...(cluster?.hints ?? []).map((hint) => ({ bad: false, title: escapeControls(hint) }))];

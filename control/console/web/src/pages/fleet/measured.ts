@@ -13,10 +13,25 @@ export function measured(edges: Edge[], nodes: Node[]): { name: string; text: st
 	const keeper = [...nodes].sort((a, b) => (b.backed_up_until ?? '').localeCompare(a.backed_up_until ?? ''))[0];
 	const time = (ms = 0) => (ms ? `${short(ms)} ms` : '—');
 	return [
-		{ name: w.redirects, text: time(slowest?.redirect_ms), value: slowest?.redirect_ms ?? 0, where: slowest?.redirect_ms ? slowest.id : '' },
+		{
+			name: w.redirects,
+			text: time(slowest?.redirect_ms),
+			value: slowest?.redirect_ms ?? 0,
+			where: slowest?.redirect_ms ? slowest.id : '',
+		},
 		{ name: w.commits, text: time(leader?.commit_ms), value: leader?.commit_ms ?? 0, where: leader?.id ?? '' },
-		{ name: w.disk, text: fullest ? `${short((fullest.disk_free ?? 0) / 1e9)} GB` : '—', value: fullest?.disk_free ?? 0, where: fullest?.id ?? '' },
+		{
+			name: w.disk,
+			text: fullest ? `${short((fullest.disk_free ?? 0) / 1e9)} GB` : '—',
+			value: fullest?.disk_free ?? 0,
+			where: fullest?.id ?? '',
+		},
 		{ name: w.waiting, text: number(leader?.waiting_events ?? 0), value: leader?.waiting_events ?? 0, where: '' },
-		{ name: w.backup, text: keeper?.backed_up_until ? moment(keeper.backed_up_until) : w.noBackup, value: 0, where: keeper?.backed_up_until ? keeper.id : '' },
+		{
+			name: w.backup,
+			text: keeper?.backed_up_until ? moment(keeper.backed_up_until) : w.noBackup,
+			value: 0,
+			where: keeper?.backed_up_until ? keeper.id : '',
+		},
 	];
 }

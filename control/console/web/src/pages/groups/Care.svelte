@@ -34,7 +34,11 @@
 	const inbox = $derived((groups ?? []).filter((g) => g.suggest));
 
 	async function read() {
-		const [care, programme, live] = await Promise.all([settle(api.GET('/v1/care')), settle(api.GET('/v1/weeks')), settle(api.GET('/v1/live-codes'))]);
+		const [care, programme, live] = await Promise.all([
+			settle(api.GET('/v1/care')),
+			settle(api.GET('/v1/weeks')),
+			settle(api.GET('/v1/live-codes')),
+		]);
 		groups = care.data ? byName(care.data.groups ?? []) : groups;
 		weeks = programme.data?.weeks ?? weeks;
 		codes = live.data?.live_codes ?? codes;
@@ -46,7 +50,14 @@
 	function textFor(group: Group): string | undefined {
 		const [first] = weeks
 			.filter((week) => week.open && week.domain === group.domain)
-			.flatMap((week) => (week.entries ?? []).map((entry) => ({ entry, url: week.short_url, own: week.for?.includes(group.from), begins: Date.parse(entry.begins ?? '') })))
+			.flatMap((week) =>
+				(week.entries ?? []).map((entry) => ({
+					entry,
+					url: week.short_url,
+					own: week.for?.includes(group.from),
+					begins: Date.parse(entry.begins ?? ''),
+				})),
+			)
 			.filter(({ begins }) => begins && begins < new Date().setHours(24, 0, 0, 0)) // past entries have no begin
 			.sort((a, b) => Number(b.own) - Number(a.own) || a.begins - b.begins);
 		return first && postOf(first.entry, linkFrom(first.url, group.from));
@@ -56,14 +67,18 @@
 	 * group. */
 	function invitationFor(group: Group): string {
 		const own = codes.find((c) => c.domain === group.domain && c.slug === group.slug);
-		const to = codes.find((c) => c.domain === group.domain && c.slug === own?.next && accessOf(c) === 'open') ?? own;
+		const to =
+			codes.find((c) => c.domain === group.domain && c.slug === own?.next && accessOf(c) === 'open') ?? own;
 		return w().invitation(to?.title ?? '', linkFrom(to?.short_url ?? '', group.from));
 	}
 
 	async function note(group: Group, care: Care) {
 		const path = { domain: group.domain, slug: group.slug, slot: group.slot };
 		const { error: wrong } = await settle(
-			api.PATCH('/v1/live-codes/{domain}/{slug}/slots/{slot}', { params: { path, header: { 'Idempotency-Key': onceKey() } }, body: { care } }),
+			api.PATCH('/v1/live-codes/{domain}/{slug}/slots/{slot}', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+				body: { care },
+			}),
 		);
 		await read();
 		error = wrong ?? error;
@@ -110,13 +125,22 @@
 	<h2>{w().inbox}</h2>
 	{#each inbox as group (group.domain + group.from)}
 		<article>
-			<p><strong>{escapeControls(group.name)}</strong> <State kind={kinds[group.activity]}>{w().activity[group.activity]}</State></p>
+			<p>
+				<strong>{escapeControls(group.name)}</strong>
+				<State kind={kinds[group.activity]}>{w().activity[group.activity]}</State>
+			</p>
 			{#if group.suggest}<p>{w().advice[group.suggest]}</p>{/if}
 			{#if session.may('update-live-slot')}
 				<div class="ways">
-					<Button kind={group.suggest === 'revive' ? 'main' : 'tool'} icon="copy" onclick={() => post(group)}>{w().text}</Button>
-					{#if group.suggest === 'migrate'}<Button kind="main" onclick={() => retire(group, 'migrate')}>{w().migrate}</Button>{/if}
-					{#if group.suggest === 'close'}<Button kind="main" onclick={() => retire(group, 'close')}>{w().close}</Button>{/if}
+					<Button kind={group.suggest === 'revive' ? 'main' : 'tool'} icon="copy" onclick={() => post(group)}>
+						{w().text}
+					</Button>
+					{#if group.suggest === 'migrate'}<Button kind="main" onclick={() => retire(group, 'migrate')}>
+							{w().migrate}
+						</Button>{/if}
+					{#if group.suggest === 'close'}<Button kind="main" onclick={() => retire(group, 'close')}>
+							{w().close}
+						</Button>{/if}
 				</div>
 			{/if}
 		</article>
@@ -128,13 +152,28 @@
 		{#each groups as group (group.domain + group.from)}
 			<li>
 				<div>
-					<strong>{escapeControls(group.name)}</strong> <State kind={kinds[group.activity]}>{w().activity[group.activity]}</State><br />
-					<span class="second">{escapeControls(group.title)}{group.title ? ' · ' : ''}{w().clicks(number(group.clicks), number(group.usual))}</span>
+					<strong>{escapeControls(group.name)}</strong>
+					<State kind={kinds[group.activity]}>{w().activity[group.activity]}</State><br />
+					<span class="second">
+						{escapeControls(group.title)}{group.title ? ' · ' : ''}{w().clicks(
+							number(group.clicks),
+							number(group.usual),
+						)}
+					</span>
 					{#if group.done}
-						<br /><span class="second">{w().did[group.done.care]}, {w().done(day(group.done.at), number(group.done.before), number(group.done.after), group.done.over)}</span>
+						<br /><span class="second">
+							{w().did[group.done.care]}, {w().done(
+								day(group.done.at),
+								number(group.done.before),
+								number(group.done.after),
+								group.done.over,
+							)}
+						</span>
 					{/if}
 				</div>
-				<Button kind="bare" icon="copy" label={w().textOf(group.name)} onclick={() => post(group)}>{w().text}</Button>
+				<Button kind="bare" icon="copy" label={w().textOf(group.name)} onclick={() => post(group)}>
+					{w().text}
+				</Button>
 			</li>
 		{/each}
 	</ul>

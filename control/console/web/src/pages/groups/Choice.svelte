@@ -2,12 +2,19 @@
 	import { escapeControls } from '../../text/format';
 
 	/** A select with a label. The current value stays, even if it is not among the options. */
-	let { label, options, value = $bindable() }: { label: string; options: [string, string][]; value: string } = $props();
+	let {
+		label,
+		options,
+		value = $bindable(),
+	}: { label: string; options: [string, string][]; value: string } = $props();
 
-	const all = $derived(options.some(([option]) => option === value) ? options : [...options, [value, value] as [string, string]]);
+	const all = $derived(
+		options.some(([option]) => option === value) ? options : [...options, [value, value] as [string, string]],
+	);
 </script>
 
-<label>{label}
+<label>
+	{label}
 	<select bind:value>
 		{#each all as [option, text] (option)}<option value={option}>{escapeControls(text)}</option>{/each}
 	</select>

@@ -21,7 +21,21 @@
 	import { groupWords as w } from './words';
 
 	/** A live code with its groups and actions. urgent: only groups that need a new code. */
-	let { code, urgent = false, codes, presets, onchange, onerror }: { code: LiveCode; urgent?: boolean; codes: LiveCode[]; presets: Preset[]; onchange: () => Promise<void>; onerror: (error: unknown) => void } = $props();
+	let {
+		code,
+		urgent = false,
+		codes,
+		presets,
+		onchange,
+		onerror,
+	}: {
+		code: LiveCode;
+		urgent?: boolean;
+		codes: LiveCode[];
+		presets: Preset[];
+		onchange: () => Promise<void>;
+		onerror: (error: unknown) => void;
+	} = $props();
 
 	let asking = $state('');
 	let editing = $state(false);
@@ -43,7 +57,13 @@
 		].filter(Boolean),
 	);
 
-	const patch = (body: object) => settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path, header: { 'Idempotency-Key': onceKey() } }, body }));
+	const patch = (body: object) =>
+		settle(
+			api.PATCH('/v1/links/{domain}/{slug}', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+				body,
+			}),
+		);
 
 	function ask(what: string) {
 		[asking, next, farewell, sale, until] = [what, code.next, code.farewell || w().farewellFirst, '', ''];
@@ -59,7 +79,10 @@
 	}
 
 	async function reopen() {
-		const { error } = await patch({ state: 'active', ...(isOver(code) ? { not_after: fromField(until) ?? null } : {}) });
+		const { error } = await patch({
+			state: 'active',
+			...(isOver(code) ? { not_after: fromField(until) ?? null } : {}),
+		});
 		onerror(error);
 		if (!error) {
 			toasts.show(w().reopened(nameOf(code)));
@@ -81,7 +104,9 @@
 	}
 
 	async function makePass() {
-		const { data, error } = await settle(api.POST('/v1/live-codes/{domain}/{slug}/passes', { params: { path }, body: { name: sale.trim() } }));
+		const { data, error } = await settle(
+			api.POST('/v1/live-codes/{domain}/{slug}/passes', { params: { path }, body: { name: sale.trim() } }),
+		);
 		if (data) {
 			const copied = await copy(data.url);
 			[asking, made] = ['', { title: w().passMade, how: copied ? w().passDone : w().passLasts, text: data.url }];
@@ -90,7 +115,11 @@
 	}
 
 	async function endPasses() {
-		const { data, error } = await settle(api.POST('/v1/live-codes/{domain}/{slug}/pass-key', { params: { path, header: { 'Idempotency-Key': onceKey() } } }));
+		const { data, error } = await settle(
+			api.POST('/v1/live-codes/{domain}/{slug}/pass-key', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		if (data) {
 			[asking, made] = ['', { title: w().passesEnded, how: w().newKey, text: data.key }];
 			await onchange();
@@ -105,23 +134,45 @@
 	{:else}
 		<h2><a href={linkPath(code.domain, code.slug)}>{escapeControls(nameOf(code))}</a></h2>
 		{#if signs.length}<p class="second">{signs.join(' · ')}</p>{/if}
-		<p class="second">{code.short_url} · <button type="button" class="way touch" onclick={() => (poster = 'code')}>{w().poster}</button> · <button type="button" class="way touch" onclick={() => (poster = 'poster')}>{w().makePoster}</button></p>
+		<p class="second">
+			{code.short_url} ·
+			<button type="button" class="way touch" onclick={() => (poster = 'code')}>{w().poster}</button>
+			· <button type="button" class="way touch" onclick={() => (poster = 'poster')}>{w().makePoster}</button>
+		</p>
 		<ul>
-			{#each (code.slots ?? []).filter((s) => !urgent || s.due) as slot (slot.id)}<Group {code} {slot} {onchange} {onerror} />{/each}
+			{#each (code.slots ?? []).filter((s) => !urgent || s.due) as slot (slot.id)}<Group
+					{code}
+					{slot}
+					{onchange}
+					{onerror}
+				/>{/each}
 		</ul>
 		{#if code.rules || code.welcome}
 			<details>
 				<summary>{w().staffTexts}</summary>
-				{#if code.welcome}<p class="text">{escapeControls(code.welcome)}</p><CopyButton text={code.welcome} />{/if}
+				{#if code.welcome}<p class="text">{escapeControls(code.welcome)}</p>
+					<CopyButton text={code.welcome} />{/if}
 				<p class="text">{escapeControls(code.rules)}</p>
 			</details>
 		{/if}
 		{#if session.may('update-link')}
 			<div class="ways">
 				<Button kind="bare" onclick={() => (editing = true)}>{w().edit}</Button>
-				{#if !code.space && access === 'open' && session.may('delete-space')}<Button kind="bare" href={`/settings/people?space=${encodeURIComponent(spaceOf(code))}`}>{w().share}</Button>{/if}
-				{#if access === 'closed' || access === 'paused'}<Button kind="bare" onclick={() => (isOver(code) ? ask('open') : void reopen())}>{w().reopen}</Button>{/if}
-				{#if access === 'open' || access === 'paused'}<Button kind="bare" onclick={() => ask('close')}>{w().close}</Button>{/if}
+				{#if !code.space && access === 'open' && session.may('delete-space')}<Button
+						kind="bare"
+						href={`/settings/people?space=${encodeURIComponent(spaceOf(code))}`}
+					>
+						{w().share}
+					</Button>{/if}
+				{#if access === 'closed' || access === 'paused'}<Button
+						kind="bare"
+						onclick={() => (isOver(code) ? ask('open') : void reopen())}
+					>
+						{w().reopen}
+					</Button>{/if}
+				{#if access === 'open' || access === 'paused'}<Button kind="bare" onclick={() => ask('close')}>
+						{w().close}
+					</Button>{/if}
 				{#if code.pass}
 					<Button kind="bare" onclick={() => ask('pass')}>{w().makePass}</Button>
 					<Button kind="bare" onclick={() => ask('key')}>{w().endPasses}</Button>
@@ -131,7 +182,13 @@
 	{/if}
 </section>
 {#if asking === 'close'}
-	<FormDialog title={w().closeOf(nameOf(code))} how={w().closeHow} verb={w().close} done={close} onclose={() => (asking = '')}>
+	<FormDialog
+		title={w().closeOf(nameOf(code))}
+		how={w().closeHow}
+		verb={w().close}
+		done={close}
+		onclose={() => (asking = '')}
+	>
 		<Next {codes} domain={code.domain} own={code.slug} bind:value={next} />
 		<Field label={w().farewell} bind:value={farewell} maxlength={200} />
 	</FormDialog>
@@ -140,14 +197,32 @@
 		<Field label={w().openUntil} type="datetime-local" bind:value={until} optional />
 	</FormDialog>
 {:else if asking === 'pass'}
-	<FormDialog title={w().makePass} how={w().passHow} verb={w().makePass} done={makePass} onclose={() => (asking = '')}>
+	<FormDialog
+		title={w().makePass}
+		how={w().passHow}
+		verb={w().makePass}
+		done={makePass}
+		onclose={() => (asking = '')}
+	>
 		<Field label={w().passFor} bind:value={sale} maxlength={64} required />
 	</FormDialog>
 {:else if asking === 'key'}
-	<FormDialog title={w().endPasses} how={w().endPassesHow} verb={w().endPasses} done={endPasses} onclose={() => (asking = '')} />
+	<FormDialog
+		title={w().endPasses}
+		how={w().endPassesHow}
+		verb={w().endPasses}
+		done={endPasses}
+		onclose={() => (asking = '')}
+	/>
 {/if}
 {#if poster === 'code'}
-	<Lazy within load={() => import('../link/Code.svelte')} link={code} places={(code.slots ?? []).map((s) => s.topic ?? '')} onclose={() => (poster = '')} />
+	<Lazy
+		within
+		load={() => import('../link/Code.svelte')}
+		link={code}
+		places={(code.slots ?? []).map((s) => s.topic ?? '')}
+		onclose={() => (poster = '')}
+	/>
 {:else if poster}
 	<Lazy within load={() => import('./Poster.svelte')} {code} onclose={() => (poster = '')} />
 {/if}

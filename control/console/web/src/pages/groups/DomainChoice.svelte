@@ -24,4 +24,8 @@
 {#if catalog.domains.length > 1}
 	<Choice label={w().domain} options={catalog.domains.map((d): [string, string] => [d.name, host(d)])} bind:value />
 {/if}
-{#if only.length}<Choice label={w().space} options={only.map((name): [string, string] => [name, spaces.title(name)])} bind:value={space} />{/if}
+{#if only.length}<Choice
+		label={w().space}
+		options={only.map((name): [string, string] => [name, spaces.title(name)])}
+		bind:value={space}
+	/>{/if}

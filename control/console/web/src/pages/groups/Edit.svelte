@@ -17,7 +17,12 @@
 	import { groupWords as w } from './words';
 
 	/** Edits a live code and its groups, but not the groups' codes. */
-	let { code, codes, presets, ondone }: { code: LiveCode; codes: LiveCode[]; presets: Preset[]; ondone: (saved?: Link) => void } = $props();
+	let {
+		code,
+		codes,
+		presets,
+		ondone,
+	}: { code: LiveCode; codes: LiveCode[]; presets: Preset[]; ondone: (saved?: Link) => void } = $props();
 
 	const path = untrack(() => ({ domain: code.domain, slug: code.slug }));
 	let base: Link | undefined = $state.raw();
@@ -43,7 +48,12 @@
 	void begin();
 
 	const put = (link: Link, values: Form) =>
-		settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path, header: { 'If-Match': `"${link.revision}"`, 'Idempotency-Key': onceKey() } }, body: toPatch(values, link, presets) }));
+		settle(
+			api.PATCH('/v1/links/{domain}/{slug}', {
+				params: { path, header: { 'If-Match': `"${link.revision}"`, 'Idempotency-Key': onceKey() } },
+				body: toPatch(values, link, presets),
+			}),
+		);
 
 	async function save(event?: SubmitEvent) {
 		event?.preventDefault();
@@ -57,7 +67,8 @@
 			const now = await read();
 			if (!now) {
 				wrong = error;
-			} else if (JSON.stringify(toForm(now)) === JSON.stringify(toForm(base))) { // a code was replaced, or members were counted
+			} else if (JSON.stringify(toForm(now)) === JSON.stringify(toForm(base))) {
+				// a code was replaced, or members were counted
 				base = now;
 				({ data, error: wrong } = await put(now, values));
 			} else {
@@ -78,15 +89,32 @@
 
 	function add() {
 		const last = form?.slots.at(-1);
-		form?.slots.push({ id: --added, name: '', topic: last?.topic ?? '', by: last?.by ?? 'size', limit: last?.limit ?? '' });
+		form?.slots.push({
+			id: --added,
+			name: '',
+			topic: last?.topic ?? '',
+			by: last?.by ?? 'size',
+			limit: last?.limit ?? '',
+		});
 	}
 
 	function move(slots: FormSlot[], from: number, to: number) {
 		slots.splice(to, 0, ...slots.splice(from, 1));
 	}
 
-	const limitOf = (s: FormSlot) => (s.limit ? `${s.by === 'daily' ? w().daily : w().size} ${s.limit}` : w().anyNumber);
-	const lines = (t: Form) => [t.title, t.notice, t.welcome, t.rules, t.url, kindName(t.kind, presets), t.next && `${w().next} ${t.next}`, ...t.slots.map((s) => [s.name, s.topic, limitOf(s)].filter(Boolean).join(' · '))].filter(Boolean);
+	const limitOf = (s: FormSlot) =>
+		s.limit ? `${s.by === 'daily' ? w().daily : w().size} ${s.limit}` : w().anyNumber;
+	const lines = (t: Form) =>
+		[
+			t.title,
+			t.notice,
+			t.welcome,
+			t.rules,
+			t.url,
+			kindName(t.kind, presets),
+			t.next && `${w().next} ${t.next}`,
+			...t.slots.map((s) => [s.name, s.topic, limitOf(s)].filter(Boolean).join(' · ')),
+		].filter(Boolean);
 </script>
 
 {#if !form || !base}
@@ -95,10 +123,38 @@
 	{@const slots = form.slots}
 	<form onsubmit={save}>
 		<h2>{w().editOf(escapeControls(nameOf(code)))}</h2>
-		<Field label={w().name} bind:value={form.title} help={w().nameHow} maxlength={200} error={fieldError(error, 'title')} />
-		<Field label={w().notice} bind:value={form.notice} help={w().noticeHow} maxlength={200} optional error={fieldError(error, 'live.notice')} />
-		<Field label={w().welcome} lines bind:value={form.welcome} maxlength={500} optional error={fieldError(error, 'live.welcome')} />
-		<Field label={w().rules} lines bind:value={form.rules} help={w().rulesHow} maxlength={2000} optional error={fieldError(error, 'live.rules')} />
+		<Field
+			label={w().name}
+			bind:value={form.title}
+			help={w().nameHow}
+			maxlength={200}
+			error={fieldError(error, 'title')}
+		/>
+		<Field
+			label={w().notice}
+			bind:value={form.notice}
+			help={w().noticeHow}
+			maxlength={200}
+			optional
+			error={fieldError(error, 'live.notice')}
+		/>
+		<Field
+			label={w().welcome}
+			lines
+			bind:value={form.welcome}
+			maxlength={500}
+			optional
+			error={fieldError(error, 'live.welcome')}
+		/>
+		<Field
+			label={w().rules}
+			lines
+			bind:value={form.rules}
+			help={w().rulesHow}
+			maxlength={2000}
+			optional
+			error={fieldError(error, 'live.rules')}
+		/>
 		<Kind {presets} was={base.live?.kind ?? ''} bind:value={form.kind} />
 		<Next {codes} domain={path.domain} own={path.slug} bind:value={form.next} />
 		{#each slots as slot, i (slot.id)}
@@ -106,22 +162,51 @@
 			<fieldset>
 				<legend>{escapeControls(slot.name) || w().newGroup}</legend>
 				<Field label={w().groupName} bind:value={slot.name} maxlength={60} required error={wrong('name')} />
-				<Field label={w().topic} bind:value={slot.topic} maxlength={30} optional help={i ? undefined : w().topicHow} error={wrong('topic')} />
 				<Field
-					label={w().limit} type="number" inputmode="numeric" min="1" optional placeholder={w().anyNumber}
-					bind:value={() => slot.limit, (v) => (slot.limit = String(v ?? ''))} error={wrong(slot.by)}
+					label={w().topic}
+					bind:value={slot.topic}
+					maxlength={30}
+					optional
+					help={i ? undefined : w().topicHow}
+					error={wrong('topic')}
 				/>
-				<Segments label={w().limit} bind:value={slot.by} options={[['size', w().size], ['daily', w().daily]]} />
+				<Field
+					label={w().limit}
+					type="number"
+					inputmode="numeric"
+					min="1"
+					optional
+					placeholder={w().anyNumber}
+					bind:value={() => slot.limit, (v) => (slot.limit = String(v ?? ''))}
+					error={wrong(slot.by)}
+				/>
+				<Segments
+					label={w().limit}
+					bind:value={slot.by}
+					options={[
+						['size', w().size],
+						['daily', w().daily],
+					]}
+				/>
 				{#if slots.length > 1}
 					<div class="ways">
 						<Button kind="bare" disabled={i === 0} onclick={() => move(slots, i, i - 1)}>{w().up}</Button>
-						<Button kind="bare" disabled={i === slots.length - 1} onclick={() => move(slots, i, i + 1)}>{w().down}</Button>
+						<Button kind="bare" disabled={i === slots.length - 1} onclick={() => move(slots, i, i + 1)}>
+							{w().down}
+						</Button>
 					</div>
 				{/if}
 			</fieldset>
 		{/each}
 		<div><Button icon="plus" onclick={add}>{w().addGroup}</Button></div>
-		<Field label={w().fallback} type="url" optional help={w().fallbackHow} bind:value={form.url} error={fieldError(error, 'url')} />
+		<Field
+			label={w().fallback}
+			type="url"
+			optional
+			help={w().fallbackHow}
+			bind:value={form.url}
+			error={fieldError(error, 'url')}
+		/>
 		{#if theirs}
 			<Theirs lines={lines(toForm(theirs))} {busy} onmine={saveMine} ontheirs={() => take(theirs)} />
 		{:else}

@@ -7,7 +7,21 @@
 	import { common } from '../../text/common';
 
 	/** A dialog with a form for an action. done runs the action and returns its error, if any. */
-	let { title, how, verb, children, done, onclose }: { title: string; how: string; verb: string; children?: Snippet; done: () => Promise<unknown>; onclose: () => void } = $props();
+	let {
+		title,
+		how,
+		verb,
+		children,
+		done,
+		onclose,
+	}: {
+		title: string;
+		how: string;
+		verb: string;
+		children?: Snippet;
+		done: () => Promise<unknown>;
+		onclose: () => void;
+	} = $props();
 
 	let busy = $state(false);
 	let error: unknown = $state.raw();

@@ -17,9 +17,22 @@
 	import { groupWords as w } from './words';
 
 	/** A group of a live code, in a row. */
-	let { code, slot, onchange, onerror }: { code: LiveCode; slot: Slot; onchange: () => Promise<void>; onerror: (error: unknown) => void } = $props();
+	let {
+		code,
+		slot,
+		onchange,
+		onerror,
+	}: { code: LiveCode; slot: Slot; onchange: () => Promise<void>; onerror: (error: unknown) => void } = $props();
 
-	const kinds = { open: 'live', waiting: 'soon', paused: 'paused', ended: 'ended', blocked: 'broken', shown: 'ended', full: 'ended' } as const;
+	const kinds = {
+		open: 'live',
+		waiting: 'soon',
+		paused: 'paused',
+		ended: 'ended',
+		blocked: 'broken',
+		shown: 'ended',
+		full: 'ended',
+	} as const;
 
 	let counting = $state(false);
 	let members = $state('');
@@ -28,21 +41,46 @@
 	const access = $derived(accessOf(code));
 	const places = $derived((slot.shown ?? 0) + (slot.left ?? 0));
 	/** Open groups are shown to visitors one after the other. */
-	const turn = $derived(slot.current ? 'current' : slot.state !== 'open' ? slot.state : code.slots?.find((s) => s.state === 'open' && !s.current && s.topic === slot.topic)?.id === slot.id ? 'following' : 'reserve');
-	const last = $derived(slot.current && !!slot.size && !code.slots?.some((s) => s !== slot && s.state === 'open' && (!s.topic || s.topic === slot.topic)));
+	const turn = $derived(
+		slot.current
+			? 'current'
+			: slot.state !== 'open'
+				? slot.state
+				: code.slots?.find((s) => s.state === 'open' && !s.current && s.topic === slot.topic)?.id === slot.id
+					? 'following'
+					: 'reserve',
+	);
+	const last = $derived(
+		slot.current &&
+			!!slot.size &&
+			!code.slots?.some((s) => s !== slot && s.state === 'open' && (!s.topic || s.topic === slot.topic)),
+	);
 	const about = $derived(
 		[
 			slot.topic,
 			slot.joined !== undefined ? w().joined(slot.joined) : slot.members ? w().members(slot.members) : '',
-			slot.size ? (places ? w().times(slot.shown ?? 0, places) : '') : slot.daily ? w().today(slot.shown ?? 0, places) : w().anyNumber,
+			slot.size
+				? places
+					? w().times(slot.shown ?? 0, places)
+					: ''
+				: slot.daily
+					? w().today(slot.shown ?? 0, places)
+					: w().anyNumber,
 			last ? w().last : '',
 			slot.ends && !(slot.due && slot.state === 'open') ? w().until(moment(slot.ends)) : '',
-		].filter(Boolean).join(' · '),
+		]
+			.filter(Boolean)
+			.join(' · '),
 	);
 	const path = $derived({ domain: code.domain, slug: code.slug, slot: slot.id ?? 0 });
 
 	const change = (body: { paused?: boolean; members?: number }) =>
-		settle(api.PATCH('/v1/live-codes/{domain}/{slug}/slots/{slot}', { params: { path, header: { 'Idempotency-Key': onceKey() } }, body }));
+		settle(
+			api.PATCH('/v1/live-codes/{domain}/{slug}/slots/{slot}', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+				body,
+			}),
+		);
 
 	async function pause(paused: boolean) {
 		const { data, error } = await change({ paused });
@@ -64,7 +102,9 @@
 
 	async function remove() {
 		const { data, error, response } = (await settle(
-			api.DELETE('/v1/live-codes/{domain}/{slug}/slots/{slot}', { params: { path, header: { 'Idempotency-Key': onceKey() } } }),
+			api.DELETE('/v1/live-codes/{domain}/{slug}/slots/{slot}', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+			}),
 		)) as { data?: LiveCode; error?: unknown; response?: Response };
 		onerror(error);
 		if (data) {
@@ -79,7 +119,9 @@
 	}
 
 	async function send() {
-		const { data, error } = await settle(api.POST('/v1/live-codes/{domain}/{slug}/slots/{slot}/link', { params: { path } }));
+		const { data, error } = await settle(
+			api.POST('/v1/live-codes/{domain}/{slug}/slots/{slot}/link', { params: { path } }),
+		);
 		onerror(error);
 		const url = data ? `${location.origin}/replace#${data.token}` : '';
 		if (url && (await copy(url))) {
@@ -91,16 +133,35 @@
 </script>
 
 <li>
-	<div><strong>{slot.name}</strong> {#if access !== 'open'}<State kind={access === 'paused' ? 'paused' : 'ended'}>{w()[access]}</State>{:else}<State kind={slot.due && slot.state === 'open' ? 'soon' : turn === 'reserve' || turn === 'following' ? 'paused' : kinds[slot.state]}>{slot.due && slot.state === 'open' && slot.ends ? w().until(moment(slot.ends)) : w()[turn]}</State>{/if}<br /><span class="second">{about}</span></div>
+	<div>
+		<strong>{slot.name}</strong>
+		{#if access !== 'open'}<State kind={access === 'paused' ? 'paused' : 'ended'}>{w()[access]}</State>{:else}<State
+				kind={slot.due && slot.state === 'open'
+					? 'soon'
+					: turn === 'reserve' || turn === 'following'
+						? 'paused'
+						: kinds[slot.state]}
+			>
+				{slot.due && slot.state === 'open' && slot.ends ? w().until(moment(slot.ends)) : w()[turn]}
+			</State>{/if}<br /><span class="second">{about}</span>
+	</div>
 	{#if session.may('put-live-slot-code')}
 		<div class="ways">
-			<Button kind={slot.due ? 'second' : 'tool'} href={slotPath(code, slot)}>{slot.url ? w().replace : w().first}</Button>
+			<Button kind={slot.due ? 'second' : 'tool'} href={slotPath(code, slot)}>
+				{slot.url ? w().replace : w().first}
+			</Button>
 			<Menu label={`${common().more}: ${slot.name}`}>
 				{#snippet face()}<Icon name="more" />{/snippet}
 				<button type="button" onclick={() => void send()}><Icon name="share" />{w().send}</button>
-				{#if slot.size}<button type="button" onclick={() => ([counting, members] = [true, ''])}><Icon name="people" />{w().count}</button>{/if}
-				{#if slot.paused}<button type="button" onclick={() => void pause(false)}><Icon name="next" />{w().resume}</button>
-				{:else}<button type="button" onclick={() => void pause(true)}><Icon name="pause" />{w().pause}</button>{/if}
+				{#if slot.size}<button type="button" onclick={() => ([counting, members] = [true, ''])}>
+						<Icon name="people" />{w().count}
+					</button>{/if}
+				{#if slot.paused}<button type="button" onclick={() => void pause(false)}>
+						<Icon name="next" />{w().resume}
+					</button>
+				{:else}<button type="button" onclick={() => void pause(true)}>
+						<Icon name="pause" />{w().pause}
+					</button>{/if}
 				<button type="button" onclick={() => void remove()}><Icon name="trash" />{w().remove}</button>
 			</Menu>
 		</div>
@@ -108,8 +169,21 @@
 </li>
 {#if link}<CopyDialog title={w().staffLink} how={w().staffLinkHow} text={link} onclose={() => (link = '')} />{/if}
 {#if counting}
-	<FormDialog title={slot.name ?? ''} how={w().countHow} verb={common().save} done={count} onclose={() => (counting = false)}>
-		<Field label={w().countNow} type="number" inputmode="numeric" min="0" required bind:value={() => members, (v) => (members = String(v ?? ''))} />
+	<FormDialog
+		title={slot.name ?? ''}
+		how={w().countHow}
+		verb={common().save}
+		done={count}
+		onclose={() => (counting = false)}
+	>
+		<Field
+			label={w().countNow}
+			type="number"
+			inputmode="numeric"
+			min="0"
+			required
+			bind:value={() => members, (v) => (members = String(v ?? ''))}
+		/>
 	</FormDialog>
 {/if}
 

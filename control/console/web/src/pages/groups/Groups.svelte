@@ -55,8 +55,12 @@
 <Tabs />
 <header>
 	<h1>{w().title}</h1>
-	{#if due}<Button kind="bare" pressed={urgent} onclick={() => (urgent = !urgent)}><State kind="soon">{w().due(due)}</State></Button>{/if}
-	{#if session.may('create-live-code') && !adding}<div class="actions"><Button kind="main" icon="plus" onclick={() => (adding = true)}>{w().add}</Button></div>{/if}
+	{#if due}<Button kind="bare" pressed={urgent} onclick={() => (urgent = !urgent)}>
+			<State kind="soon">{w().due(due)}</State>
+		</Button>{/if}
+	{#if session.may('create-live-code') && !adding}<div class="actions">
+			<Button kind="main" icon="plus" onclick={() => (adding = true)}>{w().add}</Button>
+		</div>{/if}
 </header>
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#if adding}
@@ -87,7 +91,13 @@
 		{#if codes?.length}<Button kind="bare" onclick={() => (renewing = true)}>{w().renew}</Button>{/if}
 	{/if}
 </footer>
-{#if renewing}<FormDialog title={w().renewAsk} how={w().renewHow} verb={w().renew} done={renew} onclose={() => (renewing = false)} />{/if}
+{#if renewing}<FormDialog
+		title={w().renewAsk}
+		how={w().renewHow}
+		verb={w().renew}
+		done={renew}
+		onclose={() => (renewing = false)}
+	/>{/if}
 {#if naming}
 	<Kinds
 		{presets}

@@ -11,7 +11,11 @@
 </script>
 
 <div>
-	<Choice label={w().kind} options={[['', w().kindNone], ...presets.map((p): [string, string] => [p.name, kindName(p.name, presets)])]} bind:value />
+	<Choice
+		label={w().kind}
+		options={[['', w().kindNone], ...presets.map((p): [string, string] => [p.name, kindName(p.name, presets)])]}
+		bind:value
+	/>
 	{#if preset?.lasts}<p class="second">{w().lasts(preset.lasts)}</p>{/if}
 	{#if preset?.pass}<p class="second">{w().pass}</p>{/if}
 	{#if changed && was !== undefined && !preset?.lasts && !preset?.pass}<p class="second">{w().kindPlain}</p>{/if}

@@ -23,7 +23,9 @@
 		if (there && !there.fields.live) {
 			return { error: { detail: w().kindTaken(name) } };
 		}
-		const fields = there?.fields ?? { live: { kind: name, slots: [], ...(lasts ? { lasts } : {}), ...(asks ? { pass: true } : {}) } };
+		const fields = there?.fields ?? {
+			live: { kind: name, slots: [], ...(lasts ? { lasts } : {}), ...(asks ? { pass: true } : {}) },
+		};
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(there) };
 		return settle(api.PUT('/v1/templates/{name}', { params: { path: { name }, header }, body: { title, fields } }));
 	}
@@ -37,7 +39,13 @@
 		for (const [i, preset] of presets.entries()) {
 			const title = names[i]?.trim() ?? '';
 			if (title && title !== kindName(preset.name, presets)) {
-				const { error } = await put(preset.name, title, preset.lasts, preset.pass, templates.find((t) => t.name === preset.name));
+				const { error } = await put(
+					preset.name,
+					title,
+					preset.lasts,
+					preset.pass,
+					templates.find((t) => t.name === preset.name),
+				);
 				if (error) {
 					return error;
 				}
@@ -63,7 +71,13 @@
 	<fieldset>
 		<legend>{w().newKind}</legend>
 		<Field label={w().newKindName} bind:value={added} maxlength={30} optional />
-		<Field label={w().hours} type="number" min="1" bind:value={() => hours, (v) => (hours = String(v ?? ''))} optional />
+		<Field
+			label={w().hours}
+			type="number"
+			min="1"
+			bind:value={() => hours, (v) => (hours = String(v ?? ''))}
+			optional
+		/>
 		<label><input type="checkbox" bind:checked={pass} />{w().asksPass}</label>
 	</fieldset>
 </FormDialog>

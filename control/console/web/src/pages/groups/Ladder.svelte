@@ -23,7 +23,10 @@
 	const joined = $derived((ladders ?? []).some((ladder) => (ladder.steps ?? []).some((s) => s.stayed !== undefined)));
 
 	async function read() {
-		const [{ data, error: wrong }, codes] = await Promise.all([settle(api.GET('/v1/ladders', { params: { query: { days } } })), settle(api.GET('/v1/live-codes'))]);
+		const [{ data, error: wrong }, codes] = await Promise.all([
+			settle(api.GET('/v1/ladders', { params: { query: { days } } })),
+			settle(api.GET('/v1/live-codes')),
+		]);
 		presets = codes.data?.presets ?? presets;
 		ladders = data?.ladders ?? ladders;
 		error = wrong;
@@ -41,10 +44,19 @@
 	<ol>
 		{#each ladder.steps ?? [] as step, n (step.slug)}
 			<li>
-				<p><a href={linkPath(step.domain, step.slug)}>{escapeControls(step.title || step.slug)}</a> <span class="second">{escapeControls(kindName(step.kind, presets))}</span></p>
+				<p>
+					<a href={linkPath(step.domain, step.slug)}>{escapeControls(step.title || step.slug)}</a>
+					<span class="second">{escapeControls(kindName(step.kind, presets))}</span>
+				</p>
 				<i aria-hidden="true" style:width="{Math.max(1, (step.people / most) * 100)}%"></i>
-				<p><strong>{w().people(number(step.people))}</strong>{#if step.stayed !== undefined}<span class="second"> · {w().stayed(number(step.stayed), number(ladder.steps?.[n - 1]?.members ?? 0))}</span>
-				{:else if step.drop > 0}<span class="second"> · {w().drop(percent(step.drop))}</span>{/if}</p>
+				<p>
+					<strong>{w().people(number(step.people))}</strong>{#if step.stayed !== undefined}<span
+							class="second"
+						>
+							· {w().stayed(number(step.stayed), number(ladder.steps?.[n - 1]?.members ?? 0))}
+						</span>
+					{:else if step.drop > 0}<span class="second"> · {w().drop(percent(step.drop))}</span>{/if}
+				</p>
 			</li>
 		{/each}
 	</ol>

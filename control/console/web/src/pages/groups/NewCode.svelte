@@ -28,7 +28,10 @@
 	const made = Number(route.query.get('made')) || Date.now();
 	const meaning = meaningOf(given);
 	/** WeChat's codes work for seven days. */
-	const ends = meaning.kind === 'group' && meaning.app === 'wechat' ? { ends: new Date(made + 6.5 * 86_400_000).toISOString() } : {};
+	const ends =
+		meaning.kind === 'group' && meaning.app === 'wechat'
+			? { ends: new Date(made + 6.5 * 86_400_000).toISOString() }
+			: {};
 
 	let app = $state(meaning.kind === 'contact' ? 'staff' : !given || meaning.app === 'wechat' ? 'wechat' : 'wecom');
 	let kind = $state(route.query.get('kind') ?? '');
@@ -45,16 +48,36 @@
 	let busy = $state(false);
 	let error: unknown = $state.raw();
 
-	const names = $derived(typed ?? (app === 'staff' ? '' : w().groupsFirst(title.trim().slice(0, 50) || (kind && kindName(kind, presets)))));
+	const names = $derived(
+		typed ??
+			(app === 'staff' ? '' : w().groupsFirst(title.trim().slice(0, 50) || (kind && kindName(kind, presets)))),
+	);
 	const how = $derived({ wechat: w().wechatHow, wecom: w().wecomHow, staff: w().staffHow }[app] ?? '');
-	const limits = $derived(app === 'wechat' ? { size } : app === 'staff' && Number(daily) > 0 ? { daily: Number(daily) } : {});
+	const limits = $derived(
+		app === 'wechat' ? { size } : app === 'staff' && Number(daily) > 0 ? { daily: Number(daily) } : {},
+	);
 
 	async function create(event: SubmitEvent) {
 		event.preventDefault();
 		busy = true;
-		const slots = names.split('\n').map((name) => name.trim()).filter(Boolean).map((name, i) => ({ name, ...limits, ...(given && i === 0 ? { url: given, ...ends } : {}) }));
-		const body = { ...(domain ? { domain } : {}), ...(space ? { space } : {}), title, slots, fallback: { url: fallback.trim() }, ...(kind ? { kind } : {}), ...(next ? { next } : {}), ...(slug.trim() ? { slug: slug.trim() } : {}) };
-		const { data, error: wrong } = await settle(api.POST('/v1/live-codes', { params: { header: { 'Idempotency-Key': onceKey() } }, body }));
+		const slots = names
+			.split('\n')
+			.map((name) => name.trim())
+			.filter(Boolean)
+			.map((name, i) => ({ name, ...limits, ...(given && i === 0 ? { url: given, ...ends } : {}) }));
+		const body = {
+			...(domain ? { domain } : {}),
+			...(space ? { space } : {}),
+			title,
+			slots,
+			fallback: { url: fallback.trim() },
+			...(kind ? { kind } : {}),
+			...(next ? { next } : {}),
+			...(slug.trim() ? { slug: slug.trim() } : {}),
+		};
+		const { data, error: wrong } = await settle(
+			api.POST('/v1/live-codes', { params: { header: { 'Idempotency-Key': onceKey() } }, body }),
+		);
 		busy = false;
 		error = wrong;
 		if (data) {
@@ -76,14 +99,41 @@
 	{/if}
 	<div>
 		<p class="ask">{w().app}</p>
-		<Segments label={w().app} bind:value={app} options={[['wechat', w().wechat], ['wecom', w().wecom], ['staff', w().staff]]} />
+		<Segments
+			label={w().app}
+			bind:value={app}
+			options={[
+				['wechat', w().wechat],
+				['wecom', w().wecom],
+				['staff', w().staff],
+			]}
+		/>
 		<p class="second">{how}</p>
 	</div>
 	<Kind {presets} bind:value={kind} />
 	<Field label={w().name} bind:value={title} help={w().nameHow} maxlength={200} />
-	<Field label={app === 'staff' ? w().staffNames : w().groups} bind:value={() => names, (value) => (typed = value)} lines required help={w().groupsHow} />
-	{#if app === 'staff'}<Field label={w().daily} type="number" min="1" bind:value={() => daily, (v) => (daily = String(v ?? ''))} />{/if}
-	<Field label={w().fallback} type="url" placeholder="https://" optional help={w().fallbackHow} bind:value={fallback} error={fieldError(error, 'url') ?? fieldError(error, 'fallback.url')} />
+	<Field
+		label={app === 'staff' ? w().staffNames : w().groups}
+		bind:value={() => names, (value) => (typed = value)}
+		lines
+		required
+		help={w().groupsHow}
+	/>
+	{#if app === 'staff'}<Field
+			label={w().daily}
+			type="number"
+			min="1"
+			bind:value={() => daily, (v) => (daily = String(v ?? ''))}
+		/>{/if}
+	<Field
+		label={w().fallback}
+		type="url"
+		placeholder="https://"
+		optional
+		help={w().fallbackHow}
+		bind:value={fallback}
+		error={fieldError(error, 'url') ?? fieldError(error, 'fallback.url')}
+	/>
 	<DomainChoice bind:value={() => domain, (to) => ([domain, next] = [to, ''])} bind:space />
 	{#if codes.some((c) => c.domain === domain)}<Next {codes} {domain} bind:value={next} />{/if}
 	<Field label={w().slug} optional bind:value={slug} error={fieldError(error, 'slug')} />

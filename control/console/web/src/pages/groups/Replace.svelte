@@ -131,7 +131,9 @@
 			codes = [];
 			members = '';
 			if (!token) {
-				const due = dueOf((await settle(api.GET('/v1/live-codes'))).data?.live_codes ?? []).filter((one) => one.code.domain !== domain || one.code.slug !== slug || one.slot.id !== Number(slot));
+				const due = dueOf((await settle(api.GET('/v1/live-codes'))).data?.live_codes ?? []).filter(
+					(one) => one.code.domain !== domain || one.code.slug !== slug || one.slot.id !== Number(slot),
+				);
 				next = due.find(({ code }) => code.domain === domain && code.slug === slug) ?? due[0];
 			}
 		}
@@ -139,7 +141,11 @@
 
 	async function takeBack() {
 		busy = true;
-		const { data, error, response } = (await undo(group, made)) as { data?: View; error?: unknown; response?: Response };
+		const { data, error, response } = (await undo(group, made)) as {
+			data?: View;
+			error?: unknown;
+			response?: Response;
+		};
 		busy = false;
 		wrong = data ? '' : errorMessage(error);
 		if (data) {
@@ -163,16 +169,45 @@
 	{:else if made}
 		<Road kind="whole" />
 		<h1>{view.slot.current ? (first ? w().added : w().done) : w().saved}</h1>
-		<p>{view.slot.current ? w()[view.pass ? 'donePass' : 'doneHow'](ends ? moment(ends) : '') : view.open ? w().later : w().closed}</p>
+		<p>
+			{view.slot.current
+				? w()[view.pass ? 'donePass' : 'doneHow'](ends ? moment(ends) : '')
+				: view.open
+					? w().later
+					: w().closed}
+		</p>
 		<dl>
-			{#if view.slot.left !== undefined}<div><dt>{w().places}</dt><dd>{number(view.slot.left)}</dd></div>{/if}
-			{#if ends}<div><dt>{w().next}</dt><dd>{moment(ends)}</dd></div>{/if}
-			<div><dt><a class="way" href={view.short_url} target="_blank" rel="noopener noreferrer">{view.pass ? w().lookPass : w().look}</a></dt><dd><Icon name="next" /></dd></div>
+			{#if view.slot.left !== undefined}<div>
+					<dt>{w().places}</dt>
+					<dd>{number(view.slot.left)}</dd>
+				</div>{/if}
+			{#if ends}<div>
+					<dt>{w().next}</dt>
+					<dd>{moment(ends)}</dd>
+				</div>{/if}
+			<div>
+				<dt>
+					<a class="way" href={view.short_url} target="_blank" rel="noopener noreferrer">
+						{view.pass ? w().lookPass : w().look}
+					</a>
+				</dt>
+				<dd><Icon name="next" /></dd>
+			</div>
 		</dl>
 		{#if invites}<Button kind="main" large href="/customers?invite">{w().back}</Button>{/if}
-		{#if next}<Button kind={invites ? 'second' : 'main'} large href={slotPath(next.code, next.slot) + (invites ? '?invite' : '')}>{w().goOn(next.slot.name ?? '')}</Button>{/if}
-		{#if !token}<Button kind={next || invites ? 'second' : 'main'} large href="/today">{todayWords().back}</Button>{/if}
-		<Button kind={token ? 'second' : 'bare'} icon="undo" large {busy} onclick={takeBack}>{first ? w().undoFirst : w().undo}</Button>
+		{#if next}<Button
+				kind={invites ? 'second' : 'main'}
+				large
+				href={slotPath(next.code, next.slot) + (invites ? '?invite' : '')}
+			>
+				{w().goOn(next.slot.name ?? '')}
+			</Button>{/if}
+		{#if !token}<Button kind={next || invites ? 'second' : 'main'} large href="/today">
+				{todayWords().back}
+			</Button>{/if}
+		<Button kind={token ? 'second' : 'bare'} icon="undo" large {busy} onclick={takeBack}>
+			{first ? w().undoFirst : w().undo}
+		</Button>
 		{#if wrong}<Note kind="bad">{wrong}</Note>{/if}
 	{:else if codes.length}
 		<h1>{title(view.slot)}</h1>
@@ -185,40 +220,87 @@
 					{:else if fits(code)}
 						<h2>{w().read}</h2>
 						<ul>
-							{#each [describe(meaningOf(code.url)), w().one, ...(code.same || !view.slot.url ? [] : [w().fresh])] as sign (sign)}<li><Icon name="check" />{sign}</li>{/each}
+							{#each [describe(meaningOf(code.url)), w().one, ...(code.same || !view.slot.url ? [] : [w().fresh])] as sign (sign)}<li>
+									<Icon name="check" />{sign}
+								</li>{/each}
 						</ul>
 					{:else}
-						<Note title={describe(meaningOf(code.url))}>{w().unlike}<br /><span class="url">{escapeControls(code.url)}</span></Note>
+						<Note title={describe(meaningOf(code.url))}>
+							{w().unlike}<br /><span class="url">{escapeControls(code.url)}</span>
+						</Note>
 					{/if}
-					{#if !doubtful}<button type="button" class="link way" onclick={() => picture?.click()}>{w().another}</button>{/if}
+					{#if !doubtful}<button type="button" class="link way" onclick={() => picture?.click()}>
+							{w().another}
+						</button>{/if}
 				</div>
 			</div>
 			{#if code.same}<Note>{w().sameCode}</Note>{/if}
-			<Field label={w().ends} type="datetime-local" bind:value={code.until} help={code.wechat ? w().endsHow : w().endsOther} />
+			<Field
+				label={w().ends}
+				type="datetime-local"
+				bind:value={code.until}
+				help={code.wechat ? w().endsHow : w().endsOther}
+			/>
 		{/each}
 		{#if view.slot.size}
 			{#if view.slot.url || view.slot.few}
 				<div>
 					<p class="ask">{w().whose}</p>
-					<Segments label={w().whose} bind:value={whose} options={[['same', w().same], ['another', w().other]]} />
+					<Segments
+						label={w().whose}
+						bind:value={whose}
+						options={[
+							['same', w().same],
+							['another', w().other],
+						]}
+					/>
 					{#if view.slot.few}<p class="second few">{w().few(view.slot.left ?? 0)}</p>{/if}
 				</div>
 			{/if}
 			{#if whose}
-				<Field label={w().members} type="number" inputmode="numeric" min="0" optional={!view.slot.few || whose === 'another'} bind:value={() => members, (v) => (members = String(v ?? ''))} hint={places !== undefined && places > 0 ? w().left(places) : undefined} />
+				<Field
+					label={w().members}
+					type="number"
+					inputmode="numeric"
+					min="0"
+					optional={!view.slot.few || whose === 'another'}
+					bind:value={() => members, (v) => (members = String(v ?? ''))}
+					hint={places !== undefined && places > 0 ? w().left(places) : undefined}
+				/>
 			{/if}
 		{/if}
 		{#if wrong}<Note kind="bad">{wrong}</Note>{/if}
 		<footer data-foot>
 			{#if doubtful}<Button kind="main" large onclick={() => picture?.click()}>{w().another}</Button>{/if}
-			<Button kind={doubtful ? 'second' : 'main'} large {busy} disabled={!answered} onclick={putUp}>{doubtful ? w().anyway : codes.length > 1 ? w().putMany(codes.length) : view.slot.url ? w().put : w().putFirst}</Button>
+			<Button kind={doubtful ? 'second' : 'main'} large {busy} disabled={!answered} onclick={putUp}>
+				{doubtful
+					? w().anyway
+					: codes.length > 1
+						? w().putMany(codes.length)
+						: view.slot.url
+							? w().put
+							: w().putFirst}
+			</Button>
 		</footer>
 	{:else}
 		<h1>{title(view.slot)}</h1>
-		{#if view.slot.state === 'full' || view.slot.state === 'shown'}<p><State kind="ended">{w()[view.slot.state]}</State></p>{/if}
-		<p>{!view.picture ? w().waits : !ends ? w().stays : Date.parse(ends) > Date.now() ? w().now(moment(ends)) : w().over(moment(ends))}</p>
+		{#if view.slot.state === 'full' || view.slot.state === 'shown'}<p>
+				<State kind="ended">{w()[view.slot.state]}</State>
+			</p>{/if}
+		<p>
+			{!view.picture
+				? w().waits
+				: !ends
+					? w().stays
+					: Date.parse(ends) > Date.now()
+						? w().now(moment(ends))
+						: w().over(moment(ends))}
+		</p>
 		{#if view.picture}
-			<figure><figcaption>{view.slot.name}</figcaption><img src={view.picture} alt="" width="200" height="200" /></figure>
+			<figure>
+				<figcaption>{view.slot.name}</figcaption>
+				<img src={view.picture} alt="" width="200" height="200" />
+			</figure>
 		{/if}
 		{#if wrong}<Note kind="bad">{wrong}</Note>{/if}
 		<Button kind="main" icon="picture" large {busy} onclick={() => picture?.click()}>{w().choose}</Button>

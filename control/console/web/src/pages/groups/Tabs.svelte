@@ -4,4 +4,13 @@
 	import { tabWords as w } from './words';
 </script>
 
-<Tabs label={w().all} tabs={[['/groups', w().groups], ['/groups/week', w().week], ['/groups/care', w().care], ['/groups/ladder', w().ladder]]} current={route.path} />
+<Tabs
+	label={w().all}
+	tabs={[
+		['/groups', w().groups],
+		['/groups/week', w().week],
+		['/groups/care', w().care],
+		['/groups/ladder', w().ladder],
+	]}
+	current={route.path}
+/>

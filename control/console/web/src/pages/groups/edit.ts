@@ -41,7 +41,11 @@ export const toForm = (link: Link): Form => ({
 	kind: link.live?.kind ?? '',
 	next: link.live?.next ?? '',
 	slots: (link.live?.slots ?? []).map((s) => ({
-		id: s.id ?? 0, name: s.name ?? '', topic: s.topic ?? '', by: s.daily ? 'daily' : 'size', limit: String(s.daily || s.size || ''),
+		id: s.id ?? 0,
+		name: s.name ?? '',
+		topic: s.topic ?? '',
+		by: s.daily ? 'daily' : 'size',
+		limit: String(s.daily || s.size || ''),
 	})),
 });
 
@@ -56,9 +60,30 @@ function slot(t: FormSlot, stored: Slot | undefined): Slot {
  * those that they removed stay removed. */
 export function toPatch(t: Form, link: Link, presets: Preset[]): Schemas['LinkPatch'] {
 	const stored = link.live?.slots ?? [];
-	const slots = t.slots.filter((s) => s.id < 0 || stored.some((one) => one.id === s.id)).map((s) => slot(s, stored.find((one) => one.id === s.id)));
+	const slots = t.slots
+		.filter((s) => s.id < 0 || stored.some((one) => one.id === s.id))
+		.map((s) =>
+			slot(
+				s,
+				stored.find((one) => one.id === s.id),
+			),
+		);
 	const added = stored.filter((one) => !t.slots.some((s) => s.id === one.id));
 	const preset = presets.find((p) => p.name === t.kind);
-	const kind = t.kind === (link.live?.kind ?? '') ? {} : { kind: t.kind, lasts: preset?.lasts ?? 0, pass: preset?.pass ?? false };
-	return { title: t.title, url: t.url.trim(), live: { notice: t.notice, rules: t.rules, welcome: t.welcome, next: t.next, ...kind, slots: [...slots, ...added] } };
+	const kind =
+		t.kind === (link.live?.kind ?? '')
+			? {}
+			: { kind: t.kind, lasts: preset?.lasts ?? 0, pass: preset?.pass ?? false };
+	return {
+		title: t.title,
+		url: t.url.trim(),
+		live: {
+			notice: t.notice,
+			rules: t.rules,
+			welcome: t.welcome,
+			next: t.next,
+			...kind,
+			slots: [...slots, ...added],
+		},
+	};
 }

@@ -30,20 +30,26 @@ export const isClosed = (code: LiveCode): boolean => ['closed', 'banned'].includ
 export const nameOf = (code: Pick<LiveCode, 'title' | 'slug'>): string => code.title || code.slug;
 
 /** Live codes, or their groups, by the codes' names; the groups of one code stay in their order. */
-export const byName = <T extends Pick<LiveCode, 'title' | 'slug'>>(all: T[]): T[] => [...all].sort((a, b) => nameOf(a).localeCompare(nameOf(b), undefined, { numeric: true }));
+export const byName = <T extends Pick<LiveCode, 'title' | 'slug'>>(all: T[]): T[] =>
+	[...all].sort((a, b) => nameOf(a).localeCompare(nameOf(b), undefined, { numeric: true }));
 
 /** The address of the page that replaces a group's code. */
-export const slotPath = (code: Pick<LiveCode, 'domain' | 'slug'>, slot: Pick<Slot, 'id'>): string => `/groups/${code.domain}/${encodeURIComponent(code.slug)}/${slot.id}`;
+export const slotPath = (code: Pick<LiveCode, 'domain' | 'slug'>, slot: Pick<Slot, 'id'>): string =>
+	`/groups/${code.domain}/${encodeURIComponent(code.slug)}/${slot.id}`;
 
 /** The groups that need a code, or a new one. */
 export const dueOf = (codes: LiveCode[]): { code: LiveCode; slot: Slot }[] =>
-	byName(codes).filter((code) => accessOf(code) === 'open').flatMap((code) => (code.slots ?? []).filter((slot) => slot.due).map((slot) => ({ code, slot })));
+	byName(codes)
+		.filter((code) => accessOf(code) === 'open')
+		.flatMap((code) => (code.slots ?? []).filter((slot) => slot.due).map((slot) => ({ code, slot })));
 
 /** Undoes the change of a live code that produced an ETag, unless it has changed since. Returns the
  * error, if any. */
 export async function takeBack({ domain, slug }: LiveCode, etag: string): Promise<unknown> {
 	const { error } = await settle(
-		api.POST('/v1/links/{domain}/{slug}/undo', { params: { path: { domain, slug }, header: { 'If-Match': etag, 'Idempotency-Key': onceKey() } } }),
+		api.POST('/v1/links/{domain}/{slug}/undo', {
+			params: { path: { domain, slug }, header: { 'If-Match': etag, 'Idempotency-Key': onceKey() } },
+		}),
 	);
 	return error;
 }

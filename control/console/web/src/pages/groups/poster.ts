@@ -51,9 +51,19 @@ export function hills(on: CanvasRenderingContext2D, color: string, high: number)
 }
 
 /** Draws the poster for a branch, whose visitors are not asked for it; empty: for all. */
-export async function drawPoster(code: Named, address: string, poster: Poster, branch: string, photo: Blob | undefined): Promise<HTMLCanvasElement> {
+export async function drawPoster(
+	code: Named,
+	address: string,
+	poster: Poster,
+	branch: string,
+	photo: Blob | undefined,
+): Promise<HTMLCanvasElement> {
 	const { data, error } = await api.GET('/v1/links/{domain}/{slug}/qr', {
-		params: { path: { domain: code.domain, slug: code.slug }, query: { size: 1200, margin: 1, format: 'png', ...(branch ? { source: branch } : {}) } }, parseAs: 'blob',
+		params: {
+			path: { domain: code.domain, slug: code.slug },
+			query: { size: 1200, margin: 1, format: 'png', ...(branch ? { source: branch } : {}) },
+		},
+		parseAs: 'blob',
 	});
 	if (!data) {
 		throw error;
@@ -70,7 +80,16 @@ export async function drawPoster(code: Named, address: string, poster: Poster, b
 	on.fillStyle = '#ffffff';
 	on.fillRect(0, 0, 210, canvas.height);
 	/** Writes lines a step apart, all in one size, in which the longest fits. */
-	const write = (text: string, x: number, y: number, size: number, color: string, most: number, step = 0, weight = 700) => {
+	const write = (
+		text: string,
+		x: number,
+		y: number,
+		size: number,
+		color: string,
+		most: number,
+		step = 0,
+		weight = 700,
+	) => {
 		const lines = text.split('\n').slice(0, 3);
 		const font = (px: number) => (on.font = `${weight} ${px}px ${getComputedStyle(document.body).fontFamily}`);
 		font(size);
@@ -81,7 +100,17 @@ export async function drawPoster(code: Named, address: string, poster: Poster, b
 	if (photo) {
 		const picture = await createImageBitmap(photo);
 		const part = Math.min(picture.width / 210, picture.height / below);
-		on.drawImage(picture, (picture.width - 210 * part) / 2, (picture.height - below * part) / 2, 210 * part, below * part, 0, 0, 210, below);
+		on.drawImage(
+			picture,
+			(picture.width - 210 * part) / 2,
+			(picture.height - below * part) / 2,
+			210 * part,
+			below * part,
+			0,
+			0,
+			210,
+			below,
+		);
 		on.fillStyle = 'rgb(255 255 255 / 82%)';
 		on.fillRect(0, 9, 210, branch ? 42 : 30);
 	} else {
@@ -93,8 +122,17 @@ export async function drawPoster(code: Named, address: string, poster: Poster, b
 	if (poster.lines.trim()) {
 		write(poster.lines, 118, below + 26, 14, ink, 77, 21);
 		write(poster.scan, 118, below + 89, 7, poster.color, 77, 11);
-	} else { // how to join takes their place, level with the middle of the code
-		write(poster.scan, 118, below + 63 - 10.5 * Math.min(2, poster.scan.trim().split('\n').length - 1), 14, poster.color, 77, 21);
+	} else {
+		// how to join takes their place, level with the middle of the code
+		write(
+			poster.scan,
+			118,
+			below + 63 - 10.5 * Math.min(2, poster.scan.trim().split('\n').length - 1),
+			14,
+			poster.color,
+			77,
+			21,
+		);
 	}
 	on.fillStyle = ink;
 	if (poster.foot || !branch) {
@@ -108,5 +146,7 @@ export async function drawPoster(code: Named, address: string, poster: Poster, b
 
 /** A poster as a page of a PDF. */
 export const sheetOf = async (canvas: HTMLCanvasElement, size: Poster['size']): Promise<Sheet> => ({
-	picture: await saved(canvas, 'image/jpeg'), pixels: [canvas.width, canvas.height], size: [...sizes[size]],
+	picture: await saved(canvas, 'image/jpeg'),
+	pixels: [canvas.width, canvas.height],
+	size: [...sizes[size]],
 });

@@ -21,11 +21,15 @@ export interface Group {
 export function groupOf(token: string): Group | undefined {
 	const parts = token.split('.');
 	try {
-		const bytes = Uint8Array.from(atob((parts[3] ?? '').replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0));
+		const bytes = Uint8Array.from(atob((parts[3] ?? '').replaceAll('-', '+').replaceAll('_', '/')), (c) =>
+			c.charCodeAt(0),
+		);
 		const name = new TextDecoder().decode(bytes);
 		const cut = name.indexOf('/');
 		const slot = Number(parts[2]);
-		return parts[0] === 'live' && cut > 0 && slot > 0 ? { domain: name.slice(0, cut), slug: name.slice(cut + 1), slot, token } : undefined;
+		return parts[0] === 'live' && cut > 0 && slot > 0
+			? { domain: name.slice(0, cut), slug: name.slice(cut + 1), slot, token }
+			: undefined;
 	} catch {
 		return undefined;
 	}

@@ -30,14 +30,30 @@
 	const counts = ['created', 'updated', 'unchanged', 'skipped', 'failed'] as const;
 	const rows = (one: Import) => w().rows(counts.reduce((n, name) => n + one[name], 0));
 	/** What two columns are. */
-	const again = $derived(shown?.columns?.map((c) => c.field).find((field, i, all) => field && all.indexOf(field) !== i));
+	const again = $derived(
+		shown?.columns?.map((c) => c.field).find((field, i, all) => field && all.indexOf(field) !== i),
+	);
 	const changes = $derived((job?.preview?.created ?? 0) + (job?.preview?.updated ?? 0));
 	const format = (one: Import) => w().formats[one.format] ?? one.format.replace('-', ' ').toUpperCase();
 
 	/** Fields that a column can have. */
 	const fields = $derived<[string, string][]>([
-		['', w().unused], ['short_url', w().short],
-		...['url', 'slug', 'title', 'tags', 'campaign', 'not_before', 'not_after', 'quota', 'fallback_url', 'note', 'space', 'external_id'].map((name): [string, string] => [name, fieldName(name)]),
+		['', w().unused],
+		['short_url', w().short],
+		...[
+			'url',
+			'slug',
+			'title',
+			'tags',
+			'campaign',
+			'not_before',
+			'not_after',
+			'quota',
+			'fallback_url',
+			'note',
+			'space',
+			'external_id',
+		].map((name): [string, string] => [name, fieldName(name)]),
 	]);
 
 	catalog.load();
@@ -69,18 +85,39 @@
 {#if !job}
 	<div class="start">
 		<!-- svelte-ignore a11y_no_static_element_interactions -->
-		<div class={['drop', { over }]} ondragover={(event) => { event.preventDefault(); over = true; }} ondragleave={() => (over = false)} ondrop={dropped}>
+		<div
+			class={['drop', { over }]}
+			ondragover={(event) => {
+				event.preventDefault();
+				over = true;
+			}}
+			ondragleave={() => (over = false)}
+			ondrop={dropped}
+		>
 			<Road kind="half" />
 			<h2>{w().drop}</h2>
 			<p class="soft">{w().any}</p>
-			<label class="choose">{w().choose}<input class="visually-hidden" type="file" data-import onchange={(event) => take(event.currentTarget.files?.[0])} /></label>
+			<label class="choose">
+				{w().choose}<input
+					class="visually-hidden"
+					type="file"
+					data-import
+					onchange={(event) => take(event.currentTarget.files?.[0])}
+				/>
+			</label>
 		</div>
 		<section>
 			<h2>{w().where}</h2>
 			<ul class="services">
 				{#each w().services as [name, how] (name)}
 					<li>
-						<button type="button" aria-expanded={service === name} onclick={() => (service = service === name ? undefined : name)}>{name}<Icon name={service === name ? 'down' : 'next'} size={16} /></button>
+						<button
+							type="button"
+							aria-expanded={service === name}
+							onclick={() => (service = service === name ? undefined : name)}
+						>
+							{name}<Icon name={service === name ? 'down' : 'next'} size={16} />
+						</button>
 						{#if service === name}<p class="soft">{how}</p>{/if}
 					</li>
 				{/each}
@@ -92,46 +129,100 @@
 		<div>
 			<strong>{escapeControls(job.file.name)}</strong>
 			<p class="second" role="status">
-				{#if job.busy}{job.busy === 'look' ? w().reading : w().importing}{job.progress ? ` · ${rows(job.progress)}` : ''}
+				{#if job.busy}{job.busy === 'look' ? w().reading : w().importing}{job.progress
+						? ` · ${rows(job.progress)}`
+						: ''}
 				{:else if shown?.format}{w().recognised(format(shown), rows(shown))}{/if}
 			</p>
 		</div>
 		{#if job.busy === 'import'}<Button onclick={() => job?.stop()}>{w().stop}</Button>
 		{:else if !job.busy}<Button onclick={() => (job = undefined)}>{w().other}</Button>{/if}
 	</div>
-	{#if job.busy}<progress max={job.file.size || 1} value={job.progress?.bytes ?? undefined} aria-label={job.busy === 'look' ? w().reading : w().importing}></progress>{/if}
+	{#if job.busy}<progress
+			max={job.file.size || 1}
+			value={job.progress?.bytes ?? undefined}
+			aria-label={job.busy === 'look' ? w().reading : w().importing}
+		></progress>{/if}
 	{#if job.error}<div class="note"><Note kind="bad">{errorMessage(job.error)}</Note></div>{/if}
 
 	{#if job.result?.status === 'done'}
-		<section class="done"><Road kind="folded" /><h2>{w().done(job.result.created + job.result.updated)}</h2><p class="soft">{w().again}</p></section>
+		<section class="done">
+			<Road kind="folded" />
+			<h2>{w().done(job.result.created + job.result.updated)}</h2>
+			<p class="soft">{w().again}</p>
+		</section>
 	{:else if job.earlier && !job.busy}
-		<div class="note"><Note title={w().resume(w().rows(job.earlier.rows))}>{w().stoppedHow}</Note><Button kind="second" onclick={() => job?.run({ ...choice }, job.earlier)}>{w().goOn}</Button></div>
+		<div class="note">
+			<Note title={w().resume(w().rows(job.earlier.rows))}>{w().stoppedHow}</Note><Button
+				kind="second"
+				onclick={() => job?.run({ ...choice }, job.earlier)}
+			>
+				{w().goOn}
+			</Button>
+		</div>
 	{/if}
 
 	{#if shown}
-		{#if shown.columns && !shown.rows && shown.reason}<div class="note"><Note title={again ? w().twice(fieldName(again)) : shown.columns.some((c) => c.field === 'url') ? w().unnamed : w().match}>{w().matchHow}</Note></div>
-		{:else if shown.reason}<div class="note"><Note kind="bad" title={shown.status === 'failed' ? w().failedAt : w().stopped}>{escapeControls(sentence(shown.reason))}</Note></div>{/if}
+		{#if shown.columns && !shown.rows && shown.reason}<div class="note">
+				<Note
+					title={again
+						? w().twice(fieldName(again))
+						: shown.columns.some((c) => c.field === 'url')
+							? w().unnamed
+							: w().match}
+				>
+					{w().matchHow}
+				</Note>
+			</div>
+		{:else if shown.reason}<div class="note">
+				<Note kind="bad" title={shown.status === 'failed' ? w().failedAt : w().stopped}>
+					{escapeControls(sentence(shown.reason))}
+				</Note>
+			</div>{/if}
 		{#if job.preview?.columns && !job.result}
-			<section><Fold title={w().columns} summary={listed(job.preview.columns.filter((c) => !c.field).map((c) => c.name))} open={!!job.preview.reason || Object.keys(choice.map).length > 0}>
-				<ul class="columns">
-					{#each job.preview.columns as column, i (i)}
-						<li>
-							<Choice label={escapeControls(column.name.replace(/^column (\d+)$/, (_, n: string) => w().nth(n)))} options={fields} bind:value={() => (choice.map[column.name] ?? column.field ?? '').replace(/^-$/, ''), (field) => { choice.map[column.name] = field || '-'; void job?.look($state.snapshot(choice)); }} />
-							<span class="second clip">{escapeControls(column.sample ?? '')}</span>
-						</li>
-					{/each}
-				</ul>
-			</Fold></section>
+			<section>
+				<Fold
+					title={w().columns}
+					summary={listed(job.preview.columns.filter((c) => !c.field).map((c) => c.name))}
+					open={!!job.preview.reason || Object.keys(choice.map).length > 0}
+				>
+					<ul class="columns">
+						{#each job.preview.columns as column, i (i)}
+							<li>
+								<Choice
+									label={escapeControls(
+										column.name.replace(/^column (\d+)$/, (_, n: string) => w().nth(n)),
+									)}
+									options={fields}
+									bind:value={
+										() => (choice.map[column.name] ?? column.field ?? '').replace(/^-$/, ''),
+										(field) => {
+											choice.map[column.name] = field || '-';
+											void job?.look($state.snapshot(choice));
+										}
+									}
+								/>
+								<span class="second clip">{escapeControls(column.sample ?? '')}</span>
+							</li>
+						{/each}
+					</ul>
+				</Fold>
+			</section>
 		{/if}
 		<section>
 			<h2>{job.result ? w().became : w().becomes}</h2>
 			<dl>
 				{#each counts as name (name)}
-					{#if shown[name] || name === 'created'}<div class={name}><dt>{w()[name]}</dt><dd>{number(shown[name])}</dd></div>{/if}
+					{#if shown[name] || name === 'created'}<div class={name}>
+							<dt>{w()[name]}</dt>
+							<dd>{number(shown[name])}</dd>
+						</div>{/if}
 				{/each}
 			</dl>
 			{#each shown.understood ?? [] as note, i (i)}<p class="second">{escapeControls(sentence(note))}</p>{/each}
-			{#if shown.ignored?.length}<p class="second">{w().ignored(shown.ignored.map(escapeControls).join(', '))}</p>{/if}
+			{#if shown.ignored?.length}<p class="second">
+					{w().ignored(shown.ignored.map(escapeControls).join(', '))}
+				</p>{/if}
 		</section>
 		{#if shown.samples?.length}
 			<section>
@@ -141,8 +232,12 @@
 						<li>
 							<strong class="clip">{escapeControls(`${row.domain}/${row.slug}`)}</strong>
 							<span class="clip soft">{escapeControls(row.url)}</span>
-							<span class="clip">{escapeControls([row.title, ...(row.tags ?? [])].filter(Boolean).join(' · '))}</span>
-							<span class={['second', { warn: row.found === 'other' || row.found === 'deleted' }]}>{w().found[row.found]}</span>
+							<span class="clip">
+								{escapeControls([row.title, ...(row.tags ?? [])].filter(Boolean).join(' · '))}
+							</span>
+							<span class={['second', { warn: row.found === 'other' || row.found === 'deleted' }]}>
+								{w().found[row.found]}
+							</span>
 						</li>
 					{/each}
 				</ol>
@@ -154,35 +249,99 @@
 	{#if !choice.domain}
 		{#each job.elsewhere as one (one.domain)}
 			<OtherDomain
-				{one} to={choice.twins[one.domain] ?? ''} busy={job.busy !== ''}
-				onchoose={job.result ? undefined : (domain) => { choice.twins[one.domain] = domain; void job?.look({ ...choice }); }}
+				{one}
+				to={choice.twins[one.domain] ?? ''}
+				busy={job.busy !== ''}
+				onchoose={job.result
+					? undefined
+					: (domain) => {
+							choice.twins[one.domain] = domain;
+							void job?.look({ ...choice });
+						}}
 			/>
 		{/each}
 	{/if}
 	{#if job.result?.status === 'done'}
-		<Verify file={job.file} {choice} from={job.elsewhere[0]?.domain ?? ''} edge={catalog.main?.base_url ?? ''} domain={choice.domain || (choice.twins[job.elsewhere[0]?.domain ?? ''] ?? '')} />
+		<Verify
+			file={job.file}
+			{choice}
+			from={job.elsewhere[0]?.domain ?? ''}
+			edge={catalog.main?.base_url ?? ''}
+			domain={choice.domain || (choice.twins[job.elsewhere[0]?.domain ?? ''] ?? '')}
+		/>
 	{/if}
 
 	{#if job.preview && !job.result}
 		<section class="choices">
 			<div>
 				<strong>{w().conflict}</strong>
-				<Segments label={w().conflict} bind:value={() => choice.conflict, (value) => { choice.conflict = value as 'fail'; void job?.look({ ...choice }); }} options={Object.entries(w().conflicts)} />
+				<Segments
+					label={w().conflict}
+					bind:value={
+						() => choice.conflict,
+						(value) => {
+							choice.conflict = value as 'fail';
+							void job?.look({ ...choice });
+						}
+					}
+					options={Object.entries(w().conflicts)}
+				/>
 			</div>
 			<label>
 				<strong>{w().domain}</strong>
-				<select bind:value={() => choice.domain, (value) => { choice.domain = value; void job?.look({ ...choice }); }}>
+				<select
+					bind:value={
+						() => choice.domain,
+						(value) => {
+							choice.domain = value;
+							void job?.look({ ...choice });
+						}
+					}
+				>
 					<option value="">{w().domainOwn}</option>
-					{#each catalog.domains as domain (domain.name)}<option value={domain.name}>{domain.name}</option>{/each}
+					{#each catalog.domains as domain (domain.name)}<option value={domain.name}>
+							{domain.name}
+						</option>{/each}
 				</select>
 				<span class="second">{w().domainHow}</span>
 			</label>
-			<Tags label={w().tags} bind:value={() => choice.tags, (tags) => { choice.tags = tags; void job?.look($state.snapshot(choice)); }} />
-			{#if templates.all.length}<Choice label={w().template} options={[['', w().noTemplate], ...templates.options, ...templates.utm.map((t): [string, string] => [t.name, `UTM: ${t.title || t.name}`])]} bind:value={() => choice.template, (name) => { choice.template = name; void job?.look($state.snapshot(choice)); }} />{/if}
+			<Tags
+				label={w().tags}
+				bind:value={
+					() => choice.tags,
+					(tags) => {
+						choice.tags = tags;
+						void job?.look($state.snapshot(choice));
+					}
+				}
+			/>
+			{#if templates.all.length}<Choice
+					label={w().template}
+					options={[
+						['', w().noTemplate],
+						...templates.options,
+						...templates.utm.map((t): [string, string] => [t.name, `UTM: ${t.title || t.name}`]),
+					]}
+					bind:value={
+						() => choice.template,
+						(name) => {
+							choice.template = name;
+							void job?.look($state.snapshot(choice));
+						}
+					}
+				/>{/if}
 		</section>
 		<div class="foot" data-foot>
 			{#if !changes && !job.busy}<span class="soft">{w().nothing}</span>{/if}
-			<Button kind="main" large disabled={!changes || job.busy === 'look'} busy={job.busy === 'import'} onclick={() => job?.run({ ...choice })}>{w().go(changes)}</Button>
+			<Button
+				kind="main"
+				large
+				disabled={!changes || job.busy === 'look'}
+				busy={job.busy === 'import'}
+				onclick={() => job?.run({ ...choice })}
+			>
+				{w().go(changes)}
+			</Button>
 		</div>
 	{:else if job.result && session.may('list-links')}
 		<div class="foot"><Button kind="main" href="/links">{w().see}</Button></div>
@@ -264,7 +423,8 @@
 	.services p {
 		padding-bottom: 0.75rem;
 	}
-	.file > :first-child { /* names of files have no spaces */
+	.file > :first-child {
+		/* names of files have no spaces */
 		flex: 1 1 10rem;
 		min-width: 0;
 		overflow-wrap: anywhere;

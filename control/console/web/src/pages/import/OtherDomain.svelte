@@ -7,12 +7,23 @@
 
 	/** Links on another service's domain, such as bit.ly. They stay there, and each can have a twin on
 	 * one of our domains. The most clicked come first, as they should be replaced first. */
-	let { one, to, onchoose, busy }: { one: NonNullable<Import['elsewhere']>[number]; to: string; onchoose: ((domain: string) => void) | undefined; busy: boolean } = $props();
+	let {
+		one,
+		to,
+		onchoose,
+		busy,
+	}: {
+		one: NonNullable<Import['elsewhere']>[number];
+		to: string;
+		onchoose: ((domain: string) => void) | undefined;
+		busy: boolean;
+	} = $props();
 
 	const shown = 10;
 	let all = $state(false);
 	const most = $derived(all ? (one.most ?? []) : (one.most ?? []).slice(0, shown));
-	const short = (slug: string) => `${(catalog.domains.find((d) => d.name === to)?.base_url ?? to).replace(/^https?:\/\//, '')}/${slug}`;
+	const short = (slug: string) =>
+		`${(catalog.domains.find((d) => d.name === to)?.base_url ?? to).replace(/^https?:\/\//, '')}/${slug}`;
 </script>
 
 <section>
@@ -30,7 +41,10 @@
 	{#if to}
 		<div class="title">
 			<h3>{one.clicks ? w().mostClicked : w().pairs}</h3>
-			<CopyButton text={(one.most ?? []).map((t) => `${one.domain}/${t.slug}\t${short(t.slug)}\t${t.clicks}`).join('\n')} name={w().copyPairs} />
+			<CopyButton
+				text={(one.most ?? []).map((t) => `${one.domain}/${t.slug}\t${short(t.slug)}\t${t.clicks}`).join('\n')}
+				name={w().copyPairs}
+			/>
 		</div>
 		<ol>
 			{#each most as twin, i (i)}
@@ -42,7 +56,9 @@
 				</li>
 			{/each}
 		</ol>
-		{#if (one.most ?? []).length > most.length}<button type="button" class="way" onclick={() => (all = true)}>{w().moreTwins((one.most ?? []).length - most.length)}</button>{/if}
+		{#if (one.most ?? []).length > most.length}<button type="button" class="way" onclick={() => (all = true)}>
+				{w().moreTwins((one.most ?? []).length - most.length)}
+			</button>{/if}
 	{/if}
 </section>
 

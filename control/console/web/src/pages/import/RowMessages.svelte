@@ -12,11 +12,17 @@
 	<section>
 		<div class="title">
 			<h2>{title}</h2>
-			<Button icon="download" href={`/v1/imports/${one.id}/rows?format=csv`} download={`${file}-rows.csv`}>{w().download}</Button>
+			<Button icon="download" href={`/v1/imports/${one.id}/rows?format=csv`} download={`${file}-rows.csv`}>
+				{w().download}
+			</Button>
 		</div>
 		<ol>
 			{#each one.problems.slice(0, 20) as problem, i (i)}
-				<li><span class="soft whole">{w().row} {problem.row}</span><strong class="clip">{escapeControls(problem.slug ?? '')}</strong><span class:bad={problem.failed}>{escapeControls(problem.text)}</span></li>
+				<li>
+					<span class="soft whole">{w().row} {problem.row}</span><strong class="clip">
+						{escapeControls(problem.slug ?? '')}
+					</strong><span class:bad={problem.failed}>{escapeControls(problem.text)}</span>
+				</li>
 			{/each}
 		</ol>
 	</section>

@@ -12,14 +12,30 @@
 
 	/** Compares where each link of the file leads on the old service and on an edge. The server does so
 	 * while this page is open; for millions of links there is the command. */
-	let { file, choice, from, edge, domain }: { file: File; choice: Choice; from: string; edge: string; domain: string } = $props();
+	let {
+		file,
+		choice,
+		from,
+		edge,
+		domain,
+	}: { file: File; choice: Choice; from: string; edge: string; domain: string } = $props();
 
 	// svelte-ignore state_referenced_locally -- another file is another component
 	const job = new Job(file);
 	// svelte-ignore state_referenced_locally -- it is a proposal
 	let old = $state(from ? `https://${from}` : '');
 	const address = $derived(/^(https?:\/\/|$)/.test(old.trim()) ? old.trim() : `https://${old.trim()}`);
-	const command = $derived(['suodi import verify', quote(file.name), '--old', quote(address || 'https://…'), '--edge', quote(edge), ...(domain ? ['--host', quote(domain)] : [])].join(' '));
+	const command = $derived(
+		[
+			'suodi import verify',
+			quote(file.name),
+			'--old',
+			quote(address || 'https://…'),
+			'--edge',
+			quote(edge),
+			...(domain ? ['--host', quote(domain)] : []),
+		].join(' '),
+	);
 	const shown = $derived(job.busy ? job.progress : job.result);
 
 	onDestroy(() => void (job.busy && job.stop()));
@@ -28,9 +44,22 @@
 <section>
 	<h2>{w().verify}</h2>
 	<p class="soft">{w().verifyHow}</p>
-	<Field label={w().oldService} type="url" bind:value={old} placeholder="https://" error={job.error ? errorMessage(job.error) : undefined} />
+	<Field
+		label={w().oldService}
+		type="url"
+		bind:value={old}
+		placeholder="https://"
+		error={job.error ? errorMessage(job.error) : undefined}
+	/>
 	<div class="go">
-		<Button kind="second" disabled={!address} busy={job.busy !== ''} onclick={() => job.compare({ ...choice }, address)}>{w().compare}</Button>
+		<Button
+			kind="second"
+			disabled={!address}
+			busy={job.busy !== ''}
+			onclick={() => job.compare({ ...choice }, address)}
+		>
+			{w().compare}
+		</Button>
 		{#if job.busy}<Button onclick={() => job.stop()}>{w().stop}</Button>{/if}
 		<span role="status">{shown ? w().compared(shown.unchanged + shown.failed, shown.failed) : ''}</span>
 	</div>

@@ -57,11 +57,16 @@ export class Job {
 		this.busy = '';
 		this.preview = answer.data;
 		const known = this.elsewhere.map((one) => one.domain);
-		this.elsewhere = [...this.elsewhere, ...(answer.data?.elsewhere ?? []).filter((one) => !known.includes(one.domain))];
+		this.elsewhere = [
+			...this.elsewhere,
+			...(answer.data?.elsewhere ?? []).filter((one) => !known.includes(one.domain)),
+		];
 		this.error = answer.error;
 		if (this.hash === undefined && answer.data?.hash) {
 			this.hash = answer.data.hash;
-			const { data } = await settle(api.GET('/v1/imports', { params: { query: { hash: this.hash, status: 'stopped' } } }));
+			const { data } = await settle(
+				api.GET('/v1/imports', { params: { query: { hash: this.hash, status: 'stopped' } } }),
+			);
 			this.earlier = data?.imports?.find((one) => !one.dry_run);
 		}
 	}
@@ -73,7 +78,9 @@ export class Job {
 		this.id = earlier?.id ?? (this.ran === chosen ? this.id : onceKey());
 		this.ran = chosen;
 		const answer = await this.send(choice, false, this.id);
-		const stored = answer.data ? undefined : (await settle(api.GET('/v1/imports/{id}', { params: { path: { id: this.id } } }))).data;
+		const stored = answer.data
+			? undefined
+			: (await settle(api.GET('/v1/imports/{id}', { params: { path: { id: this.id } } }))).data;
 		if (earlier && statusOf(answer.error) === 409 && stored?.updated_at === earlier.updated_at) {
 			this.ran = undefined; // it was begun with another choice
 			return this.run(choice);
@@ -91,7 +98,9 @@ export class Job {
 		this.error = undefined;
 		this.id = onceKey();
 		const answer = await this.send(choice, true, this.id, old);
-		const { data } = answer.data ? answer : await settle(api.GET('/v1/imports/{id}', { params: { path: { id: this.id } } }));
+		const { data } = answer.data
+			? answer
+			: await settle(api.GET('/v1/imports/{id}', { params: { path: { id: this.id } } }));
 		this.busy = '';
 		this.result = data?.status === 'done' || data?.status === 'stopped' ? data : undefined;
 		this.error = this.result ? undefined : answer.error;
@@ -101,14 +110,36 @@ export class Job {
 		await settle(api.DELETE('/v1/imports/{id}', { params: { path: { id: this.id } } }));
 	}
 
-	private async send({ domain, conflict, twins, map, template, tags }: Choice, dry_run: boolean, id: string, compare?: string): Promise<{ data?: Import | undefined; error?: unknown }> {
+	private async send(
+		{ domain, conflict, twins, map, template, tags }: Choice,
+		dry_run: boolean,
+		id: string,
+		compare?: string,
+	): Promise<{ data?: Import | undefined; error?: unknown }> {
 		this.progress = undefined;
 		const timer = setInterval(() => void this.ask(id), pollInterval);
-		const domains = domain ? [domain] : Object.entries(twins).flatMap(([from, to]) => (to ? [`${from}=${to}`] : []));
-		const query = { id, dry_run, name: this.file.name.slice(0, 200), on_conflict: conflict, ...(dry_run ? { columns: true } : {}), map: Object.entries(map).map(([column, field]) => `${column}=${field}`), ...(template ? { template } : {}), ...(tags.length ? { tag: tags } : {}), ...(domains.length ? { domain: domains } : {}), ...(this.hash && !dry_run ? { hash: this.hash } : {}), ...(compare ? { compare } : {}) };
+		const domains = domain
+			? [domain]
+			: Object.entries(twins).flatMap(([from, to]) => (to ? [`${from}=${to}`] : []));
+		const query = {
+			id,
+			dry_run,
+			name: this.file.name.slice(0, 200),
+			on_conflict: conflict,
+			...(dry_run ? { columns: true } : {}),
+			map: Object.entries(map).map(([column, field]) => `${column}=${field}`),
+			...(template ? { template } : {}),
+			...(tags.length ? { tag: tags } : {}),
+			...(domains.length ? { domain: domains } : {}),
+			...(this.hash && !dry_run ? { hash: this.hash } : {}),
+			...(compare ? { compare } : {}),
+		};
 		const answer = await settle(
 			api.POST('/v1/imports', {
-				params: { query }, headers: { 'Content-Type': 'application/octet-stream' }, body: this.file as unknown as string, bodySerializer: (body) => body as unknown as Blob,
+				params: { query },
+				headers: { 'Content-Type': 'application/octet-stream' },
+				body: this.file as unknown as string,
+				bodySerializer: (body) => body as unknown as Blob,
 			}),
 		);
 		clearInterval(timer);

@@ -24,24 +24,44 @@
 	let error: unknown = $state.raw();
 
 	const newest = api.GET('/v1/links', { params: { query: { limit: 100 } } }); // pages have no list of their own
-	void Promise.all([settle(api.GET('/v1/live-codes')), settle(api.GET('/v1/weeks')), settle(newest), settle(api.GET('/v1/campaigns'))]).then(([codes, weeks, all, made]) => {
+	void Promise.all([
+		settle(api.GET('/v1/live-codes')),
+		settle(api.GET('/v1/weeks')),
+		settle(newest),
+		settle(api.GET('/v1/campaigns')),
+	]).then(([codes, weeks, all, made]) => {
 		error = codes.error ?? weeks.error ?? all.error;
 		const pages = (all.data?.links ?? []).filter((l) => l.page);
-		built = [...(codes.data?.live_codes ?? []), ...(weeks.data?.weeks ?? []), ...pages].map((l) => ({ name: `${l.domain}/${l.slug}`, title: l.title || l.slug }));
+		built = [...(codes.data?.live_codes ?? []), ...(weeks.data?.weeks ?? []), ...pages].map((l) => ({
+			name: `${l.domain}/${l.slug}`,
+			title: l.title || l.slug,
+		}));
 		results = made.data?.campaigns ?? [];
 	});
 
 	async function save(event: SubmitEvent) {
 		event.preventDefault();
-		const name = (links[0]?.split('/')[1] ?? '').toLowerCase().replace(/[^a-z0-9]+/g, '-').replace(/^[^a-z]+|-$/g, '') || 'template';
-		const body = { name, title, links, campaigns, questions: questions.filter((q) => q.ask.trim() && q.example.trim()) };
+		const name =
+			(links[0]?.split('/')[1] ?? '')
+				.toLowerCase()
+				.replace(/[^a-z0-9]+/g, '-')
+				.replace(/^[^a-z]+|-$/g, '') || 'template';
+		const body = {
+			name,
+			title,
+			links,
+			campaigns,
+			questions: questions.filter((q) => q.ask.trim() && q.example.trim()),
+		};
 		const { data, error: wrong } = await settle(api.POST('/v1/kits/export', { body }));
 		error = wrong;
 		if (data?.file) {
 			const file = new Blob([data.file], { type: 'text/yaml' });
 			download(file, `${title.replace(/[\\/:*?"<>|]/g, ' ').trim() || name}.yaml`);
 			const pictures = data.file.match(/data:image\/[^\s"']+/g) ?? [];
-			toasts.show(w().saved(Math.ceil(file.size / 1024), pictures.length, Math.ceil(pictures.join('').length / 1024)));
+			toasts.show(
+				w().saved(Math.ceil(file.size / 1024), pictures.length, Math.ceil(pictures.join('').length / 1024)),
+			);
 			carried = [...new Set(data.file.slice(data.file.indexOf('\nlinks:')).match(/https?:\/\/[^\s"'{}]+/g))];
 			if (!carried.length) {
 				onclose();
@@ -53,17 +73,33 @@
 <form onsubmit={save}>
 	<p class="soft">{w().exportHow}</p>
 	{#each built as l (l.name)}
-		<label class="link"><input type="checkbox" value={l.name} bind:group={links} /> {escapeControls(l.title)} <span class="second">{l.name}</span></label>
+		<label class="link">
+			<input type="checkbox" value={l.name} bind:group={links} />
+			{escapeControls(l.title)} <span class="second">{l.name}</span>
+		</label>
 	{/each}
 	{#if results.length}<p class="soft">{w().results}</p>{/if}
 	{#each results as c (c.name)}
-		<label class="link"><input type="checkbox" value={c.name} bind:group={campaigns} /> {escapeControls(c.title || c.name)}</label>
+		<label class="link">
+			<input type="checkbox" value={c.name} bind:group={campaigns} />
+			{escapeControls(c.title || c.name)}
+		</label>
 	{/each}
 	<Field label={w().called} bind:value={title} required maxlength={200} error={fieldError(error, 'title')} />
 	{#each questions as q, i (i)}
-		<div class="two"><Field label={w().ask} bind:value={q.ask} maxlength={200} /><Field label={w().replaces} bind:value={q.example} placeholder={w().examples[i] ?? ''} help={i ? undefined : w().replacesHow} optional /></div>
+		<div class="two">
+			<Field label={w().ask} bind:value={q.ask} maxlength={200} /><Field
+				label={w().replaces}
+				bind:value={q.example}
+				placeholder={w().examples[i] ?? ''}
+				help={i ? undefined : w().replacesHow}
+				optional
+			/>
+		</div>
 	{/each}
-	{#if carried.length}<Note>{w().carried}{#each carried as address (address)}<br />{escapeControls(address)}{/each}</Note>{/if}
+	{#if carried.length}<Note>
+			{w().carried}{#each carried as address (address)}<br />{escapeControls(address)}{/each}
+		</Note>{/if}
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	<div><Button kind="main" type="submit" disabled={!links.length}>{w().file}</Button></div>
 </form>

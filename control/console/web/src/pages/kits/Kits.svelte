@@ -26,8 +26,11 @@
 
 	/** The road of each template: straight to the goal, or with its turns. */
 	const roads: Record<string, string> = {
-		benefits: 'm3 21 9-15 9 15 9-15 9 15 9-15 9 15h9', 'flash-sale': 'm3 21 21-17 21 17h21', branches: 'M3 13h18l18-9h27M21 13h45M21 13l18 9h27',
-		course: 'M3 22h12l6-6h12l6-6h12l6-6h9', neighbours: 'M3 21c7 0 8-16 15-16s8 16 15 16 8-16 15-16 8 12 18 12',
+		benefits: 'm3 21 9-15 9 15 9-15 9 15 9-15 9 15h9',
+		'flash-sale': 'm3 21 21-17 21 17h21',
+		branches: 'M3 13h18l18-9h27M21 13h45M21 13l18 9h27',
+		course: 'M3 22h12l6-6h12l6-6h12l6-6h9',
+		neighbours: 'M3 21c7 0 8-16 15-16s8 16 15 16 8-16 15-16 8 12 18 12',
 	};
 
 	const kept = 'template answers';
@@ -45,7 +48,11 @@
 	let undoing: Use | undefined = $state.raw();
 
 	async function read() {
-		const [all, made, live] = await Promise.all([settle(api.GET('/v1/kits')), settle(api.GET('/v1/kit-uses')), settle(api.GET('/v1/live-codes'))]);
+		const [all, made, live] = await Promise.all([
+			settle(api.GET('/v1/kits')),
+			settle(api.GET('/v1/kit-uses')),
+			settle(api.GET('/v1/live-codes')),
+		]);
 		error = all.error;
 		kits = [...kits.filter((k) => k.file), ...(all.data?.kits ?? [])];
 		uses = made.data?.uses ?? uses;
@@ -64,14 +71,20 @@
 	});
 
 	/** Whether several of the server's templates ask this: it is about the shop and not the occasion, so the last answer is stored. */
-	const isShared = (ask: string): boolean => kits.filter((kit) => !kit.file && kit.questions?.some((q) => q.ask === ask)).length > 1;
+	const isShared = (ask: string): boolean =>
+		kits.filter((kit) => !kit.file && kit.questions?.some((q) => q.ask === ask)).length > 1;
 
 	function choose(kit: Kit) {
 		[chosen, done, preview, error] = [kit, undefined, undefined, undefined];
 		const inAWeek = toField(new Date(Date.now() + 7 * 864e5)).slice(0, 10); // as a date field has it; what precedes the day is still to come
 		const last = recall<Record<string, string>>(kept, {});
 		answers = Object.fromEntries(
-			(kit.questions ?? []).map((q) => [q.name ?? '', (q.choices?.length ? (q.choices.find((c) => c.title === last[q.ask]) ?? q.choices[0])?.title : last[q.ask]) ?? (q.type === 'date' ? inAWeek : (q.default ?? ''))]),
+			(kit.questions ?? []).map((q) => [
+				q.name ?? '',
+				(q.choices?.length
+					? (q.choices.find((c) => c.title === last[q.ask]) ?? q.choices[0])?.title
+					: last[q.ask]) ?? (q.type === 'date' ? inAWeek : (q.default ?? '')),
+			]),
 		);
 	}
 
@@ -85,7 +98,12 @@
 		settle(
 			api.POST('/v1/kit-uses', {
 				params: dry ? {} : { header: { 'Idempotency-Key': onceKey() } },
-				body: { ...(kit.file ? { file: kit.file } : { kit: kit.name }), answers: given, dry_run: dry, ...(domain ? { domain } : {}) },
+				body: {
+					...(kit.file ? { file: kit.file } : { kit: kit.name }),
+					answers: given,
+					dry_run: dry,
+					...(domain ? { domain } : {}),
+				},
 			}),
 		);
 
@@ -107,17 +125,24 @@
 	$effect(() => {
 		const kit = chosen;
 		void [JSON.stringify(answers), domain];
-		const soon = setTimeout(async () => {
-			const { data, error: wrong } = kit ? await look(kit) : {};
-			if (kit === chosen) {
-				preview = data ?? preview;
-				error = wrong;
-			}
-		}, untrack(() => preview) ? 300 : 0);
+		const soon = setTimeout(
+			async () => {
+				const { data, error: wrong } = kit ? await look(kit) : {};
+				if (kit === chosen) {
+					preview = data ?? preview;
+					error = wrong;
+				}
+			},
+			untrack(() => preview) ? 300 : 0,
+		);
 		return () => clearTimeout(soon);
 	});
 
-	const size = (made: Use) => (made.links ?? []).reduce((n, l) => n + 1 + (l.live?.slots?.length ?? 0) + (l.week?.entries?.length ?? 0), made.campaigns?.length ?? 0);
+	const size = (made: Use) =>
+		(made.links ?? []).reduce(
+			(n, l) => n + 1 + (l.live?.slots?.length ?? 0) + (l.week?.entries?.length ?? 0),
+			made.campaigns?.length ?? 0,
+		);
 
 	async function create(event: SubmitEvent) {
 		event.preventDefault();
@@ -125,7 +150,14 @@
 			const { data, error: wrong } = await use(chosen, false);
 			error = wrong;
 			if (data) {
-				keep(kept, { ...recall(kept, {}), ...Object.fromEntries((chosen.questions ?? []).filter((q) => isShared(q.ask)).map((q) => [q.ask, answers[q.name ?? '']])) });
+				keep(kept, {
+					...recall(kept, {}),
+					...Object.fromEntries(
+						(chosen.questions ?? [])
+							.filter((q) => isShared(q.ask))
+							.map((q) => [q.ask, answers[q.name ?? '']]),
+					),
+				});
 				done = data;
 				scrollTo(0, 0);
 				await read();
@@ -158,16 +190,31 @@
 	<h1>{w().title}</h1>
 	{#if session.may('create-kit-use')}
 		<div class="actions">
-			<label class="file">{w().import}<input type="file" accept=".yaml,.yml,.json" class="visually-hidden" onchange={(event) => void take(event.currentTarget.files?.[0])} /></label>
+			<label class="file">
+				{w().import}<input
+					type="file"
+					accept=".yaml,.yml,.json"
+					class="visually-hidden"
+					onchange={(event) => void take(event.currentTarget.files?.[0])}
+				/>
+			</label>
 			<Button onclick={() => (exporting = !exporting)}>{w().export}</Button>
 		</div>
 	{/if}
 </header>
-{#if exporting}<Lazy within load={() => import('./Export.svelte')} onclose={() => { exporting = false; void read(); }} />{/if}
+{#if exporting}<Lazy
+		within
+		load={() => import('./Export.svelte')}
+		onclose={() => {
+			exporting = false;
+			void read();
+		}}
+	/>{/if}
 {#if done}
 	<section class="done">
 		<h2>{w().done}</h2>
-		{#if chosen?.then}<h3>{w().next}</h3><p class="then">{escapeControls(chosen.then)}</p>{/if}
+		{#if chosen?.then}<h3>{w().next}</h3>
+			<p class="then">{escapeControls(chosen.then)}</p>{/if}
 		<div class="ways">
 			{#if done.links?.some((l) => l.live)}<Button kind="main" href="/groups">{w().toGroups}</Button>{/if}
 			<Button icon="trash" onclick={() => (undoing = done)}>{w().remove}</Button>
@@ -184,7 +231,11 @@
 			<svg viewBox="0 0 72 26" aria-hidden="true"><path d={roads[kit.name] ?? 'M3 13h63'} /></svg>
 			<strong>{escapeControls(kit.title)}</strong>
 			<span class="second">{escapeControls(kit.about)}</span>
-			<span class="second">{w().used(kit.uses ?? uses.filter((u) => u.kit.name === kit.name).length)}{kit.file && kit.author ? ` · ${w().by(escapeControls(kit.author))}` : ''}</span>
+			<span class="second">
+				{w().used(kit.uses ?? uses.filter((u) => u.kit.name === kit.name).length)}{kit.file && kit.author
+					? ` · ${w().by(escapeControls(kit.author))}`
+					: ''}
+			</span>
 		</label>
 	{/each}
 </div>
@@ -195,16 +246,36 @@
 			{#each chosen.questions ?? [] as q (q.name)}
 				{@const name = q.name ?? ''}
 				{@const [ask = '', ...how] = q.ask.split('\n')}
-				{@const wrong = hasError(error, `answers.${name}`) ? (answers[name]?.trim() ? fieldError(error, `answers.${name}`) : w().missing) : undefined}
+				{@const wrong = hasError(error, `answers.${name}`)
+					? answers[name]?.trim()
+						? fieldError(error, `answers.${name}`)
+						: w().missing
+					: undefined}
 				{#if q.type === 'group'}
 					{@const there = codes.filter((code) => code.domain === domain)}
-					{#if there.length}<Choice label={ask} options={[['', w().newGroup], ...there.map((code): [string, string] => [code.slug, nameOf(code)])]} bind:value={() => answers[name] ?? '', (v) => (answers[name] = v)} />{/if}
+					{#if there.length}<Choice
+							label={ask}
+							options={[
+								['', w().newGroup],
+								...there.map((code): [string, string] => [code.slug, nameOf(code)]),
+							]}
+							bind:value={() => answers[name] ?? '', (v) => (answers[name] = v)}
+						/>{/if}
 				{:else if q.choices?.length}
-					<Choice label={ask} options={q.choices.map((c): [string, string] => [c.title ?? '', c.title ?? ''])} bind:value={() => answers[name] ?? '', (v) => (answers[name] = v)} />
+					<Choice
+						label={ask}
+						options={q.choices.map((c): [string, string] => [c.title ?? '', c.title ?? ''])}
+						bind:value={() => answers[name] ?? '', (v) => (answers[name] = v)}
+					/>
 				{:else}
 					<Field
-						label={ask} help={how.join(' ') || (q.type === 'list' ? w().many : undefined)} placeholder={q.example} error={wrong}
-						type={q.type === 'date' ? 'date' : 'text'} inputmode={q.type === 'number' ? 'numeric' : q.type === 'url' ? 'url' : undefined} bind:value={() => answers[name] ?? '', (v) => (answers[name] = v)}
+						label={ask}
+						help={how.join(' ') || (q.type === 'list' ? w().many : undefined)}
+						placeholder={q.example}
+						error={wrong}
+						type={q.type === 'date' ? 'date' : 'text'}
+						inputmode={q.type === 'number' ? 'numeric' : q.type === 'url' ? 'url' : undefined}
+						bind:value={() => answers[name] ?? '', (v) => (answers[name] = v)}
 					/>
 				{/if}
 			{/each}
@@ -226,12 +297,31 @@
 		<h2>{w().earlier}</h2>
 		<ul>
 			{#each uses as made (made.id)}
-				<li><span>{escapeControls(made.kit.title)}<br /><span class="second">{moment(made.created_at)} · {listed((made.links ?? []).map((l) => l.slug))}</span></span><Button icon="trash" label={`${w().remove}: ${made.kit.title}`} onclick={() => (undoing = made)}>{w().remove}</Button></li>
+				<li>
+					<span>
+						{escapeControls(made.kit.title)}<br /><span class="second">
+							{moment(made.created_at)} · {listed((made.links ?? []).map((l) => l.slug))}
+						</span>
+					</span><Button
+						icon="trash"
+						label={`${w().remove}: ${made.kit.title}`}
+						onclick={() => (undoing = made)}
+					>
+						{w().remove}
+					</Button>
+				</li>
 			{/each}
 		</ul>
 	</section>
 {/if}
-{#if undoing}<Undo use={undoing} onchange={async () => { done = undefined; await read(); }} onclose={() => (undoing = undefined)} />{/if}
+{#if undoing}<Undo
+		use={undoing}
+		onchange={async () => {
+			done = undefined;
+			await read();
+		}}
+		onclose={() => (undoing = undefined)}
+	/>{/if}
 
 <style>
 	header,

@@ -12,29 +12,63 @@
 
 	/** The text in parts; every second one is an answer. */
 	function parts(text: string): string[] {
-		const given = answers.filter((a) => a.length > 1).sort((a, b) => b.length - a.length).map((a) => a.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+		const given = answers
+			.filter((a) => a.length > 1)
+			.sort((a, b) => b.length - a.length)
+			.map((a) => a.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
 		return given.length ? escapeControls(text).split(new RegExp(`(${given.join('|')})`)) : [escapeControls(text)];
 	}
 </script>
 
-{#snippet marked(text: string)}{#each parts(text) as part, i (i)}{#if i % 2}<mark>{part}</mark>{:else}{part}{/if}{/each}{/snippet}
+{#snippet marked(text: string)}{#each parts(text) as part, i (i)}{#if i % 2}<mark>
+				{part}
+			</mark>{:else}{part}{/if}{/each}{/snippet}
 
 {#each use.links ?? [] as l (l.short_url)}
 	<section>
-		<h3>{#if use.id}<a href={linkPath(l.domain, l.slug)}>{withoutScheme(l.short_url)}</a>{:else}{withoutScheme(l.short_url)}{/if}</h3>
+		<h3>
+			{#if use.id}<a href={linkPath(l.domain, l.slug)}>{withoutScheme(l.short_url)}</a>{:else}{withoutScheme(
+					l.short_url,
+				)}{/if}
+		</h3>
 		<p>{@render marked(l.title)}</p>
 		{#if l.live}
 			{@const groups = l.live.slots ?? []}
 			<p class="second">{@render marked(l.live.notice ?? '')}</p>
-			<dl><div><dt>{w().groups(groups.length)}</dt><dd>{@render marked(listed(groups.map((s) => s.name ?? '')))}{#if !use.id}<br /><span class="second">{w().codes}</span>{/if}</dd></div></dl>
+			<dl>
+				<div>
+					<dt>{w().groups(groups.length)}</dt>
+					<dd>
+						{@render marked(listed(groups.map((s) => s.name ?? '')))}{#if !use.id}<br /><span
+								class="second"
+							>
+								{w().codes}
+							</span>{/if}
+					</dd>
+				</div>
+			</dl>
 		{/if}
 		{#if l.page}<p>{@render marked(listed((l.page.buttons ?? []).map((b) => b.title)))}</p>{/if}
 		{#if l.week}
 			<dl>
 				{#each l.week.entries ?? [] as e, i (i)}
 					<div>
-						<dt>{e.date ? day(e.date) : (e.days ?? []).map((d) => weekWords().days[d]).join(' ')}{#if e.hours}<br /><span class="second">{timeOf(e)}</span>{/if}</dt>
-						<dd><strong>{escapeControls(e.title)}</strong><br />{@render marked((e.text ?? '').replace('{link}', withoutScheme(l.short_url)))}{#if !use.id && e.url}<br /><span class="second">→ {@render marked(withoutScheme(e.url))}</span>{/if}</dd>
+						<dt>
+							{e.date
+								? day(e.date)
+								: (e.days ?? []).map((d) => weekWords().days[d]).join(' ')}{#if e.hours}<br /><span
+									class="second"
+								>
+									{timeOf(e)}
+								</span>{/if}
+						</dt>
+						<dd>
+							<strong>{escapeControls(e.title)}</strong><br />{@render marked(
+								(e.text ?? '').replace('{link}', withoutScheme(l.short_url)),
+							)}{#if !use.id && e.url}<br /><span class="second">
+									→ {@render marked(withoutScheme(e.url))}
+								</span>{/if}
+						</dd>
 					</div>
 				{/each}
 			</dl>
@@ -43,7 +77,9 @@
 {/each}
 {#each use.campaigns ?? [] as name, i (name)}
 	{@const goal = i ? `${w().goal} (${name})` : w().goal}
-	<p class="second">{#if use.id}<a href={`/results/${name}`}>{goal}</a>{:else}{goal}{/if}</p>
+	<p class="second">
+		{#if use.id}<a href={`/results/${name}`}>{goal}</a>{:else}{goal}{/if}
+	</p>
 {/each}
 
 <style>

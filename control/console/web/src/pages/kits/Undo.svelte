@@ -11,7 +11,8 @@
 	import { kitWords as w } from './words';
 
 	/** Deletes what a template has created, after saying what that is and how often it was visited. */
-	let { use, onclose, onchange }: { use: Schemas['KitUseBody']; onclose: () => void; onchange: () => Promise<void> } = $props();
+	let { use, onclose, onchange }: { use: Schemas['KitUseBody']; onclose: () => void; onchange: () => Promise<void> } =
+		$props();
 
 	let campaigns: Schemas['CampaignBody'][] = $state.raw([]);
 	onMount(async () => {
@@ -25,9 +26,14 @@
 	const all = $derived(links.reduce((n, l) => n + visits(l), 0));
 
 	async function remove() {
-		const { data, error } = await settle(api.DELETE('/v1/kit-uses/{name}', { params: { path: { name: use.id }, header: { 'Idempotency-Key': onceKey() } } }));
+		const { data, error } = await settle(
+			api.DELETE('/v1/kit-uses/{name}', {
+				params: { path: { name: use.id }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		if (data) {
-			const gone = <T,>(list: T[], name: (one: T) => string) => list.filter((one) => !data.left?.includes(name(one)));
+			const gone = <T,>(list: T[], name: (one: T) => string) =>
+				list.filter((one) => !data.left?.includes(name(one)));
 			const [deleted, ended] = [gone(links, (l) => `${l.domain}/${l.slug}`), gone(campaigns, (c) => c.name)];
 			const text = data.left?.length ? w().left(listed(data.left)) : w().undone;
 			toasts.show(text, all ? () => restore(deleted, ended) : undefined); // links that nobody has visited may not be in the trash
@@ -39,18 +45,38 @@
 	async function restore(deleted: typeof links, ended: typeof campaigns) {
 		const header = () => ({ 'Idempotency-Key': onceKey() });
 		const answers = await Promise.all([
-			...deleted.map(({ domain, slug }) => settle(api.POST('/v1/links/{domain}/{slug}/restore', { params: { path: { domain, slug }, header: header() } }))),
-			...ended.map(({ name, ...fields }) => settle(api.PUT('/v1/campaigns/{name}', { params: { path: { name }, header: header() }, body: fields }))),
+			...deleted.map(({ domain, slug }) =>
+				settle(
+					api.POST('/v1/links/{domain}/{slug}/restore', {
+						params: { path: { domain, slug }, header: header() },
+					}),
+				),
+			),
+			...ended.map(({ name, ...fields }) =>
+				settle(api.PUT('/v1/campaigns/{name}', { params: { path: { name }, header: header() }, body: fields })),
+			),
 		]);
 		const wrong = answers.find((answer) => answer.error)?.error;
 		toasts.show(wrong ? common().failed(errorMessage(wrong)) : w().restored);
 	}
 </script>
 
-<FormDialog title={w().removeOf(escapeControls(use.kit.title))} how={all ? w().inUse(number(all)) : w().unused} verb={w().remove} done={remove} {onclose}>
+<FormDialog
+	title={w().removeOf(escapeControls(use.kit.title))}
+	how={all ? w().inUse(number(all)) : w().unused}
+	verb={w().remove}
+	done={remove}
+	{onclose}
+>
 	<ul>
-		{#each links as l (l.short_url)}<li><strong>{escapeControls(l.title || l.slug)}</strong><br /><span class="second">{l.slug} · {w().visits(number(visits(l)))}</span></li>{/each}
-		{#each campaigns as c (c.name)}<li><strong>{escapeControls(c.title || c.name)}</strong><br /><span class="second">{w().campaign}</span></li>{/each}
+		{#each links as l (l.short_url)}<li>
+				<strong>{escapeControls(l.title || l.slug)}</strong><br /><span class="second">
+					{l.slug} · {w().visits(number(visits(l)))}
+				</span>
+			</li>{/each}
+		{#each campaigns as c (c.name)}<li>
+				<strong>{escapeControls(c.title || c.name)}</strong><br /><span class="second">{w().campaign}</span>
+			</li>{/each}
 	</ul>
 	{#if kept.length}<Note>{w().kept(listed(kept.map((l) => escapeControls(l.title || l.slug))))}</Note>{/if}
 </FormDialog>

@@ -25,25 +25,31 @@ export const kitWords = words({
 		remove: 'Delete everything',
 		removeOf: (title: string) => `Delete everything created from “${title}”?`,
 		unused: 'Nobody has visited these links yet.',
-		inUse: (visits: string) => `These links are in use: they have had ${visits === '1' ? '1 visit' : `${visits} visits`}. Anyone who opens them or scans their codes will be told that they do not exist. You can restore them from the trash.`,
+		inUse: (visits: string) =>
+			`These links are in use: they have had ${visits === '1' ? '1 visit' : `${visits} visits`}. Anyone who opens them or scans their codes will be told that they do not exist. You can restore them from the trash.`,
 		visits: (n: string) => (n === '1' ? '1 visit' : `${n} visits`),
 		campaign: 'Campaign and goal',
 		kept: (names: string) => `These have been changed since, and will be kept: ${names}`,
 		undone: 'Deleted.',
 		restored: 'Everything has been restored.',
 		left: (names: string) => `Deleted, except for items that have been changed since: ${names}`,
-		large: (size: string) => `The file is ${size} MB, but templates are limited to 960 KB. Export it again with fewer pictures.`,
-		exportHow: 'Choose what to include in the template. Pictures, such as those in weekly schedules, are included too. Group codes, passwords, notes and statistics are left out.',
+		large: (size: string) =>
+			`The file is ${size} MB, but templates are limited to 960 KB. Export it again with fewer pictures.`,
+		exportHow:
+			'Choose what to include in the template. Pictures, such as those in weekly schedules, are included too. Group codes, passwords, notes and statistics are left out.',
 		results: 'Also include the goals of these campaigns:',
 		called: 'Template name',
 		ask: 'Question to ask',
 		replaces: 'Which text should the answer replace?',
 		asks: ['What is your shop called?', 'Where can customers order from you?', 'What is on sale?'],
 		examples: ['For example, your shop’s name', 'For example, shop.example.com', 'For example, spring tea'],
-		replacesHow: 'If you enter Riverside Tea here, every “Riverside Tea” in the template becomes the name that other people enter.',
+		replacesHow:
+			'If you enter Riverside Tea here, every “Riverside Tea” in the template becomes the name that other people enter.',
 		file: 'Download the file',
-		saved: (size: number, n: number, pictures: number) => `The file has been saved. Its size is ${size} KB${n ? `, including ${pictures} KB for ${n === 1 ? 'one picture' : `${n} pictures`}` : ''}.`,
-		carried: 'The file still contains the URLs below. The customers of anyone who uses the template will be sent there. To let people enter their own URL instead, add a question above that replaces it, and download the file again:',
+		saved: (size: number, n: number, pictures: number) =>
+			`The file has been saved. Its size is ${size} KB${n ? `, including ${pictures} KB for ${n === 1 ? 'one picture' : `${n} pictures`}` : ''}.`,
+		carried:
+			'The file still contains the URLs below. The customers of anyone who uses the template will be sent there. To let people enter their own URL instead, add a question above that replaces it, and download the file again:',
 	},
 	zh: {
 		title: '选一个模板开始',
@@ -69,7 +75,8 @@ export const kitWords = words({
 		remove: '全部删除',
 		removeOf: (title: string) => `删除用“${title}”建的全部内容？`,
 		unused: '这些短链还没有人访问过。',
-		inUse: (visits: string) => `这些短链正在用，已有 ${visits} 次访问。删除后，顾客再点链接、扫海报，只会看到“没有这个链接”。短链会进回收站，可以恢复。`,
+		inUse: (visits: string) =>
+			`这些短链正在用，已有 ${visits} 次访问。删除后，顾客再点链接、扫海报，只会看到“没有这个链接”。短链会进回收站，可以恢复。`,
 		visits: (n: string) => `${n} 次访问`,
 		campaign: '活动和它的目标',
 		kept: (names: string) => `这些后来改过，会留着：${names}`,
@@ -86,7 +93,9 @@ export const kitWords = words({
 		examples: ['填你的店名', '填你的下单网址', '填你这次卖的货'],
 		replacesHow: '比如你的店叫“山岚茶馆”，就填“山岚茶馆”。别人用模板时，文案里的“山岚茶馆”都会换成他的店名。',
 		file: '下载文件',
-		saved: (size: number, n: number, pictures: number) => `文件已下载，共 ${size} KB${n ? `，其中 ${n} 张图片占 ${pictures} KB` : ''}。`,
-		carried: '文件里还有这些你的网址，别人用了模板，他们的顾客也会来这里。想让对方填自己的，就在上面加一个问题来替换它，再下载一次：',
+		saved: (size: number, n: number, pictures: number) =>
+			`文件已下载，共 ${size} KB${n ? `，其中 ${n} 张图片占 ${pictures} KB` : ''}。`,
+		carried:
+			'文件里还有这些你的网址，别人用了模板，他们的顾客也会来这里。想让对方填自己的，就在上面加一个问题来替换它，再下载一次：',
 	},
 });

@@ -12,7 +12,20 @@
 	import { escapeControls } from '../../text/format';
 	import { rows } from '../new/address';
 	import { newWords } from '../new/words';
-	import { contrast, draw, drawMany, fileName, keepLook, keepPlaces, lastLook, logoOf, placesOf, posterSize, type Look, type Named } from './code';
+	import {
+		contrast,
+		draw,
+		drawMany,
+		fileName,
+		keepLook,
+		keepPlaces,
+		lastLook,
+		logoOf,
+		placesOf,
+		posterSize,
+		type Look,
+		type Named,
+	} from './code';
 	import { codeWords as w } from './codeWords';
 
 	/** The designer for a link's QR code. Colours and shape are stored for the next one. */
@@ -85,17 +98,37 @@
 
 <Dialog open title={w().title} wide {onclose}>
 	<div class="code">
-		<div class="picture">{#if picture}<img src={picture} alt={w().title} />{/if}</div>
+		<div class="picture">
+			{#if picture}<img src={picture} alt={w().title} />{/if}
+		</div>
 		<div class="look">
 			<div class="colours">
 				<label>{w().dark}<input type="color" bind:value={look.dark} /></label>
 				<label>{w().light}<input type="color" bind:value={look.light} /></label>
 			</div>
-			<Segments label={w().shape} bind:value={() => look.style, (style) => (look.style = style as Look['style'])} options={Object.entries(w().shapes)} />
-			<Field label={w().label} bind:value={look.label} optional maxlength={40} help={look.label ? w().labelHow : undefined} />
-			<label class="logo">{w().logo}<input type="file" accept="image/*" bind:this={file} onchange={choose} /></label>
+			<Segments
+				label={w().shape}
+				bind:value={() => look.style, (style) => (look.style = style as Look['style'])}
+				options={Object.entries(w().shapes)}
+			/>
+			<Field
+				label={w().label}
+				bind:value={look.label}
+				optional
+				maxlength={40}
+				help={look.label ? w().labelHow : undefined}
+			/>
+			<label class="logo">
+				{w().logo}<input type="file" accept="image/*" bind:this={file} onchange={choose} />
+			</label>
 			{#if look.logo}<Button kind="bare" onclick={() => (look.logo = '')}>{w().noLogo}</Button>{/if}
-			<label class="size">{w().size}<select bind:value={size}>{#each Object.entries(w().sizes) as [pixels, text] (pixels)}<option value={pixels}>{text}</option>{/each}</select></label>
+			<label class="size">
+				{w().size}<select bind:value={size}>
+					{#each Object.entries(w().sizes) as [pixels, text] (pixels)}<option value={pixels}>
+							{text}
+						</option>{/each}
+				</select>
+			</label>
 		</div>
 	</div>
 	{#if onlyHere(link.domain)}<Note>{newWords().localOnly}</Note>{/if}
@@ -105,7 +138,16 @@
 	{#if earlier.length}
 		<div class="earlier" role="group" aria-label={w().earlier}>
 			<p>{w().earlier}</p>
-			{#each earlier as place (place)}<Button icon="download" onclick={() => save(() => draw(link, { ...look, label: '' }, Number(size), 'png', place), `${fileName(`${place} ${link.slug}`)}.png`)}>{escapeControls(place)}</Button>{/each}
+			{#each earlier as place (place)}<Button
+					icon="download"
+					onclick={() =>
+						save(
+							() => draw(link, { ...look, label: '' }, Number(size), 'png', place),
+							`${fileName(`${place} ${link.slug}`)}.png`,
+						)}
+				>
+					{escapeControls(place)}
+				</Button>{/each}
 		</div>
 	{/if}
 	{#if inWeChat}<p class="second">{common().hold}</p>{/if}
@@ -119,7 +161,9 @@
 			<Button kind="main" icon="download" onclick={() => saveOne('png')}>PNG</Button>
 		{/if}
 		{#if typed.length}
-			<Button kind="main" icon="download" onclick={() => save(drawTyped, `${name}.zip`)}>{w().zip(typed.length)}</Button>
+			<Button kind="main" icon="download" onclick={() => save(drawTyped, `${name}.zip`)}>
+				{w().zip(typed.length)}
+			</Button>
 		{/if}
 	{/snippet}
 </Dialog>

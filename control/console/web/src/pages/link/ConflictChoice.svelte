@@ -10,7 +10,14 @@
 	import { linkWords as w } from './words';
 
 	/** Shows both versions of each field that two people changed, to choose from. */
-	let { conflict, mine, by, busy, onchoose }: { conflict: Conflict; mine: Values; by: string; busy: boolean; onchoose: (keepMine: Field[]) => void } = $props();
+	let {
+		conflict,
+		mine,
+		by,
+		busy,
+		onchoose,
+	}: { conflict: Conflict; mine: Values; by: string; busy: boolean; onchoose: (keepMine: Field[]) => void } =
+		$props();
 
 	/** The fields whose own version is kept; initially all. */
 	const keep = new SvelteSet<Field>(untrack(() => conflict.both));
@@ -18,7 +25,10 @@
 	/** Splits a version into three parts; the middle one differs from the other version. */
 	function parts(field: Field, version: Values, other: Values): [string, string, string] {
 		// Split by code points, so that no character is cut in half.
-		const [a, b] = [version, other].map((v) => [...show(field, v[field]).replace(/^https?:\/\//, '')]) as [string[], string[]];
+		const [a, b] = [version, other].map((v) => [...show(field, v[field]).replace(/^https?:\/\//, '')]) as [
+			string[],
+			string[],
+		];
 		let from = 0;
 		while (from < a.length && a[from] === b[from]) {
 			from++;
@@ -48,7 +58,13 @@
 			{#each [[true, w().yours, mine], [false, name, conflict.theirs]] as const as [own, title, version] (own)}
 				{@const text = parts(field, version, own ? conflict.theirs : mine)}
 				<label class:chosen={keep.has(field) === own}>
-					<input class="visually-hidden" type="radio" name={field} checked={keep.has(field) === own} onchange={() => (own ? keep.add(field) : keep.delete(field))} />
+					<input
+						class="visually-hidden"
+						type="radio"
+						name={field}
+						checked={keep.has(field) === own}
+						onchange={() => (own ? keep.add(field) : keep.delete(field))}
+					/>
 					<span class="version"><strong>{title}</strong><br />{text[0]}<b>{text[1]}</b>{text[2]}</span>
 					{#if keep.has(field) === own}<Icon name="check" />{/if}
 				</label>
@@ -59,8 +75,18 @@
 		<section>
 			<h2>{w().also}</h2>
 			<ul>
-				{#each conflict.their as field (field)}<li><span>{labelled(fieldName(field), show(field, conflict.theirs[field]))}</span><span class="second">{w().theirs}</span></li>{/each}
-				{#each conflict.mine as field (field)}<li><span>{labelled(fieldName(field), show(field, mine[field]))}</span><span class="second">{w().yours}</span></li>{/each}
+				{#each conflict.their as field (field)}<li>
+						<span>{labelled(fieldName(field), show(field, conflict.theirs[field]))}</span><span
+							class="second"
+						>
+							{w().theirs}
+						</span>
+					</li>{/each}
+				{#each conflict.mine as field (field)}<li>
+						<span>{labelled(fieldName(field), show(field, mine[field]))}</span><span class="second">
+							{w().yours}
+						</span>
+					</li>{/each}
 			</ul>
 		</section>
 	{/if}

@@ -30,11 +30,17 @@
 	import Shares from './Shares.svelte';
 	import { linkWords as w } from './words';
 
-	let { link, onsave, form = $bindable() }: { link: Link; onsave: (link: Link) => void; form?: HTMLFormElement | undefined } = $props();
+	let {
+		link,
+		onsave,
+		form = $bindable(),
+	}: { link: Link; onsave: (link: Link) => void; form?: HTMLFormElement | undefined } = $props();
 
 	const draft = untrack(() => `edit ${link.id}`);
 	/** A stored draft continues from the version that it was based on. */
-	const begun = untrack(() => recall(draft, { revision: link.revision, base: valuesOf(link), typed: {} as Partial<Values>, at: '' }));
+	const begun = untrack(() =>
+		recall(draft, { revision: link.revision, base: valuesOf(link), typed: {} as Partial<Values>, at: '' }),
+	);
 	/** The version that changes are compared with, and its revision. */
 	let base: Values = $state.raw(begun.base);
 	let revision = $state(begun.revision);
@@ -51,14 +57,40 @@
 	/** For those who connect other programs. */
 	const technical = ['external_id', 'click_parameter'];
 	/** Fields that few links have. */
-	const folded = ['not_before', 'password', 'utm', 'preview', 'split', 'allow', 'aliases', 'external_id', 'click_parameter'] as const;
-	const rare = $derived(folded.filter((field) => show(field, field === 'password' ? link.has_password : link[field]) !== show(field, null)));
+	const folded = [
+		'not_before',
+		'password',
+		'utm',
+		'preview',
+		'split',
+		'allow',
+		'aliases',
+		'external_id',
+		'click_parameter',
+	] as const;
+	const rare = $derived(
+		folded.filter(
+			(field) => show(field, field === 'password' ? link.has_password : link[field]) !== show(field, null),
+		),
+	);
 	let more = $state(untrack(() => rare.length > 0 || folded.some((field) => changed.includes(field))));
 	const errors = $derived((field: Name) => fieldError(failed, field));
 
 	/** Passwords are never stored in the browser. */
 	const stored = $derived(changed.filter((field) => field !== 'password'));
-	$effect(() => keep(draft, stored.length ? { revision, base, typed: Object.fromEntries(stored.map((field) => [field, $state.snapshot(values)[field]])), at: left || new Date().toISOString() } : undefined));
+	$effect(() =>
+		keep(
+			draft,
+			stored.length
+				? {
+						revision,
+						base,
+						typed: Object.fromEntries(stored.map((field) => [field, $state.snapshot(values)[field]])),
+						at: left || new Date().toISOString(),
+					}
+				: undefined,
+		),
+	);
 	// Without changes in the form, a new version, such as after an undo, replaces its values.
 	$effect(() => {
 		if (link.revision !== untrack(() => revision) && untrack(() => changed.length === 0)) {
@@ -118,7 +150,9 @@
 			return;
 		}
 		revision = theirs.revision;
-		const { data } = await settle(api.GET('/v1/links/{domain}/{slug}/history', { params: { path, query: { limit: 1 } } }));
+		const { data } = await settle(
+			api.GET('/v1/links/{domain}/{slug}/history', { params: { path, query: { limit: 1 } } }),
+		);
 		const last = data?.versions?.[0];
 		by = last ? who(last.by, last.by_name) : '';
 		conflict = found;
@@ -139,7 +173,13 @@
 
 {#snippet free({ name, lines }: (typeof freeTexts)[number])}
 	{#if name !== 'space'}
-		<Field label={fieldName(name)} {lines} bind:value={values[name]} error={errors(name)} help={name === 'click_parameter' ? w().clickHow : undefined} />
+		<Field
+			label={fieldName(name)}
+			{lines}
+			bind:value={values[name]}
+			error={errors(name)}
+			help={name === 'click_parameter' ? w().clickHow : undefined}
+		/>
 	{:else if spaces.all.length}
 		<Choice label={fieldName(name)} options={[['', w().noSpace], ...spaces.options]} bind:value={values.space} />
 	{/if}
@@ -151,9 +191,16 @@
 	{:else}
 		<div class="fields">
 			<h2>{w().edit}</h2>
-			{#if left && changed.length}<Note title={w().left(moment(left))}>{listed(changed.map(fieldName))}. <button type="button" class="way" onclick={() => take(link)}>{w().discard}</button></Note>{/if}
+			{#if left && changed.length}<Note title={w().left(moment(left))}>
+					{listed(changed.map(fieldName))}.
+					<button type="button" class="way" onclick={() => take(link)}>{w().discard}</button>
+				</Note>{/if}
 			<Field
-				label={fieldName('url')} lines bind:value={values.url} error={errors('url')} hint={changed.includes('url') ? w().changed : undefined}
+				label={fieldName('url')}
+				lines
+				bind:value={values.url}
+				error={errors('url')}
+				hint={changed.includes('url') ? w().changed : undefined}
 				help={changed.includes('url') ? w().was(escapeControls(base.url)) : undefined}
 			/>
 			{#if link.page}<a class="way" href={pagePath}>{w().editPage}</a>{/if}
@@ -161,19 +208,59 @@
 				<Routes bind:value={values.routes} error={(at) => fieldError(failed, at)} />
 				<div>
 					<h3>{fieldName('guard')}</h3>
-					<Tiles label={fieldName('guard')} bind:chosen={values.guard} all={catalog.apps} first={popularApps().slice(0, 6)} low />
+					<Tiles
+						label={fieldName('guard')}
+						bind:chosen={values.guard}
+						all={catalog.apps}
+						first={popularApps().slice(0, 6)}
+						low
+					/>
 				</div>
 			{/if}
 			<div class="two">
-				<Field label={fieldName('not_after')} type="datetime-local" bind:value={values.not_after} error={errors('not_after')} />
-				{#if !link.live}<Field label={fieldName('quota')} inputmode="numeric" bind:value={values.quota} placeholder={w().noLimit} error={wrongQuota(values.quota) ?? errors('quota')} />{/if}
+				<Field
+					label={fieldName('not_after')}
+					type="datetime-local"
+					bind:value={values.not_after}
+					error={errors('not_after')}
+				/>
+				{#if !link.live}<Field
+						label={fieldName('quota')}
+						inputmode="numeric"
+						bind:value={values.quota}
+						placeholder={w().noLimit}
+						error={wrongQuota(values.quota) ?? errors('quota')}
+					/>{/if}
 			</div>
-			<Field label={fieldName('fallback_url')} type="url" bind:value={values.fallback_url} placeholder="https://" help={w().page} error={errors('fallback_url')} />
-			{#each freeTexts.filter(({ name }) => !technical.includes(name)) as field (field.name)}{@render free(field)}{/each}
+			<Field
+				label={fieldName('fallback_url')}
+				type="url"
+				bind:value={values.fallback_url}
+				placeholder="https://"
+				help={w().page}
+				error={errors('fallback_url')}
+			/>
+			{#each freeTexts.filter(({ name }) => !technical.includes(name)) as field (field.name)}{@render free(
+					field,
+				)}{/each}
 			<Tags label={fieldName('tags')} bind:value={values.tags} />
-			<Fold title={moreWords().more} summary={listed((rare.length ? rare : (['not_before', 'password', 'split'] as const)).map(fieldName))} bind:open={more}>
-				<Field label={fieldName('not_before')} type="datetime-local" bind:value={values.not_before} error={errors('not_before')} />
-				<Field label={fieldName('password')} bind:value={values.password} help={w().password} error={errors('password')} />
+			<Fold
+				title={moreWords().more}
+				summary={listed((rare.length ? rare : (['not_before', 'password', 'split'] as const)).map(fieldName))}
+				bind:open={more}
+			>
+				<Field
+					label={fieldName('not_before')}
+					type="datetime-local"
+					bind:value={values.not_before}
+					error={errors('not_before')}
+				/>
+				<Field
+					label={fieldName('password')}
+					bind:value={values.password}
+					help={w().password}
+					error={errors('password')}
+				/>
 				<UTM bind:value={values.utm} />
 				<Preview bind:value={values.preview} />
 				{#if !link.live}
@@ -184,13 +271,21 @@
 					</div>
 					<div>
 						<h3>{fieldName('allow')}</h3>
-						<Tiles label={fieldName('allow')} bind:chosen={values.allow} all={others} first={['ios', 'android', 'harmonyos', 'desktop', 'browser']} low />
+						<Tiles
+							label={fieldName('allow')}
+							bind:chosen={values.allow}
+							all={others}
+							first={['ios', 'android', 'harmonyos', 'desktop', 'browser']}
+							low
+						/>
 						{#if errors('allow')}<Note kind="bad">{clash(values) ?? errors('allow')}</Note>{/if}
 					</div>
 				{/if}
 				<Tags label={fieldName('aliases')} bind:value={values.aliases} known={false} />
 				{#if errors('aliases')}<Note kind="bad">{errors('aliases')}</Note>{/if}
-				{#each freeTexts.filter(({ name }) => technical.includes(name)) as field (field.name)}{@render free(field)}{/each}
+				{#each freeTexts.filter(({ name }) => technical.includes(name)) as field (field.name)}{@render free(
+						field,
+					)}{/each}
 			</Fold>
 			{#if failed && !changed.some((field) => errors(field))}<Note kind="bad">{errorMessage(failed)}</Note>{/if}
 		</div>

@@ -12,7 +12,12 @@
 	import { linkWords as w } from './words';
 
 	/** A link's changes, with time and author, and buttons to undo them. */
-	let { link, onchange, onversions }: { link: Link; onchange: (link: Link) => void; onversions: (versions: Schemas['LinkVersion'][]) => void } = $props();
+	let {
+		link,
+		onchange,
+		onversions,
+	}: { link: Link; onchange: (link: Link) => void; onversions: (versions: Schemas['LinkVersion'][]) => void } =
+		$props();
 
 	let versions: Schemas['LinkVersion'][] = $state.raw([]);
 	let cursor: string | undefined = $state();
@@ -27,7 +32,11 @@
 	});
 
 	async function read(after?: string) {
-		const { data, error: wrong } = await settle(api.GET('/v1/links/{domain}/{slug}/history', { params: { path, query: { limit: 10, ...(after ? { cursor: after } : {}) } } }));
+		const { data, error: wrong } = await settle(
+			api.GET('/v1/links/{domain}/{slug}/history', {
+				params: { path, query: { limit: 10, ...(after ? { cursor: after } : {}) } },
+			}),
+		);
 		error = wrong;
 		if (data) {
 			versions = after ? [...versions, ...(data.versions ?? [])] : (data.versions ?? []);
@@ -38,7 +47,13 @@
 
 	async function undo(to?: string) {
 		const { data, error: wrong } = await settle(
-			api.POST('/v1/links/{domain}/{slug}/undo', { params: { path, query: to ? { to } : {}, header: { 'If-Match': `"${link.revision}"`, 'Idempotency-Key': onceKey() } } }),
+			api.POST('/v1/links/{domain}/{slug}/undo', {
+				params: {
+					path,
+					query: to ? { to } : {},
+					header: { 'If-Match': `"${link.revision}"`, 'Idempotency-Key': onceKey() },
+				},
+			}),
 		);
 		error = wrong;
 		if (data) {
@@ -60,11 +75,19 @@
 					{#each fields as field (field)}
 						{@const [was, is] = [before?.[field as keyof Link], version.link[field as keyof Link]]}
 						{@const edited = before && editedIn(field, was, is)}
-						<p><strong>{fieldName(field)}</strong> {#if edited}{edited}{:else}{#if before}<del>{show(field, was)}</del> →{' '}{/if}{show(field, is)}{/if}</p>
+						<p>
+							<strong>{fieldName(field)}</strong>
+							{#if edited}{edited}{:else}{#if before}<del>{show(field, was)}</del> →{' '}{/if}{show(
+									field,
+									is,
+								)}{/if}
+						</p>
 					{:else}
 						<p><strong>{w().madeIt}</strong></p>
 					{/each}
-					<p class="second">{[moment(version.at), who(version.by, version.by_name)].filter(Boolean).join(' · ')}</p>
+					<p class="second">
+						{[moment(version.at), who(version.by, version.by_name)].filter(Boolean).join(' · ')}
+					</p>
 				</div>
 				{#if mayChange && versions.length > 1}
 					{#if i === 0}<Button kind="bare" onclick={() => undo()}>{w().undo}</Button>

@@ -35,7 +35,9 @@
 	let { domain, slug }: { domain: string; slug: string } = $props();
 
 	/** Until it is read again, as the list showed it. */
-	let link: Link | undefined = $state.raw(untrack(() => (handover.link?.domain === domain && handover.link.slug === slug ? handover.link : undefined)));
+	let link: Link | undefined = $state.raw(
+		untrack(() => (handover.link?.domain === domain && handover.link.slug === slug ? handover.link : undefined)),
+	);
 	handover.link = undefined;
 	let failed: unknown = $state.raw();
 	/** The error of the last change, if any. */
@@ -52,7 +54,9 @@
 
 	const path = $derived({ domain, slug });
 	const now = $derived(link && condition(link));
-	const marks = $derived(versions.flatMap((v) => (v.changed?.includes('url') ? [{ at: v.at, text: w().moved }] : [])));
+	const marks = $derived(
+		versions.flatMap((v) => (v.changed?.includes('url') ? [{ at: v.at, text: w().moved }] : [])),
+	);
 	const of = $derived({ link: [`${domain}/${slug}`] });
 	const mayChange = $derived(!!link && session.mayChange(link));
 
@@ -62,12 +66,21 @@
 
 	async function read() {
 		const { data, error } = await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } }));
-		if (data ? data.id !== link?.id || data.revision !== link.revision || !data.dead !== !link.dead : statusOf(error) === 404) {
+		if (
+			data
+				? data.id !== link?.id || data.revision !== link.revision || !data.dead !== !link.dead
+				: statusOf(error) === 404
+		) {
 			link = data;
 		}
 		failed = data ? undefined : (error ?? {});
 		const lower = slug.toLowerCase();
-		like = statusOf(error) === 404 && lower !== slug && (await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path: { domain, slug: lower } } }))).data ? lower : '';
+		like =
+			statusOf(error) === 404 &&
+			lower !== slug &&
+			(await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path: { domain, slug: lower } } }))).data
+				? lower
+				: '';
 	}
 
 	/** On phones, the form is below all figures. */
@@ -77,7 +90,12 @@
 	}
 
 	async function set(state: 'active' | 'paused') {
-		const { data, error } = await settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path, header: { 'Idempotency-Key': onceKey() } }, body: { state } }));
+		const { data, error } = await settle(
+			api.PATCH('/v1/links/{domain}/{slug}', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+				body: { state },
+			}),
+		);
 		wrong = error;
 		if (!data) {
 			return;
@@ -87,7 +105,9 @@
 	}
 
 	async function remove() {
-		const { error } = await settle(api.DELETE('/v1/links/{domain}/{slug}', { params: { path, header: { 'Idempotency-Key': onceKey() } } }));
+		const { error } = await settle(
+			api.DELETE('/v1/links/{domain}/{slug}', { params: { path, header: { 'Idempotency-Key': onceKey() } } }),
+		);
 		wrong = error;
 		if (error) {
 			return;
@@ -95,7 +115,11 @@
 		const here = route.path;
 		route.go('/links');
 		toasts.show(w().deleted, async () => {
-			const { error } = await settle(api.POST('/v1/links/{domain}/{slug}/restore', { params: { path, header: { 'Idempotency-Key': onceKey() } } }));
+			const { error } = await settle(
+				api.POST('/v1/links/{domain}/{slug}/restore', {
+					params: { path, header: { 'Idempotency-Key': onceKey() } },
+				}),
+			);
 			toasts.show(error ? common().failed(errorMessage(error)) : w().restored);
 			if (!error) {
 				route.go(here);
@@ -117,19 +141,38 @@
 		<span class="copy"><CopyButton text={link.short_url} kind="bare" alone /></span>
 		<span class="now">
 			{#if now}<State kind={now.kind}>{now.text}</State>{/if}
-			<span class="second">{escapeControls(link.title)}{link.title ? ' · ' : ''}{w().made(day(link.created_at), who(link.created_by, link.created_by_name))}{#if link.space}{' · '}<a href="/links?space={link.space}">{spaces.title(link.space)}</a>{/if}</span>
+			<span class="second">
+				{escapeControls(link.title)}{link.title ? ' · ' : ''}{w().made(
+					day(link.created_at),
+					who(link.created_by, link.created_by_name),
+				)}{#if link.space}{' · '}<a href="/links?space={link.space}">{spaces.title(link.space)}</a>{/if}
+			</span>
 		</span>
 		<span>
 			<Menu label={common().more}>
 				{#snippet face()}<Icon name="more" />{/snippet}
-				{#if mayChange}<button class="narrow" type="button" onclick={toForm}><Icon name="pen" />{w().edit}</button>{/if}
-				<button class="narrow" type="button" onclick={() => (showCode = true)}><Icon name="code" />{w().code}</button>
-				<a class="narrow" href={link?.short_url} target="_blank" rel="noopener noreferrer"><Icon name="open" />{w().open}</a>
-				{#if session.may('link-qr')}<button type="button" onclick={() => (poster = true)}><Icon name="picture" />{w().poster}</button>{/if}
-				{#if session.may('put-template')}<button type="button" onclick={() => (saveTemplate = true)}><Icon name="copy" />{w().template}</button>{/if}
+				{#if mayChange}<button class="narrow" type="button" onclick={toForm}>
+						<Icon name="pen" />{w().edit}
+					</button>{/if}
+				<button class="narrow" type="button" onclick={() => (showCode = true)}>
+					<Icon name="code" />{w().code}
+				</button>
+				<a class="narrow" href={link?.short_url} target="_blank" rel="noopener noreferrer">
+					<Icon name="open" />{w().open}
+				</a>
+				{#if session.may('link-qr')}<button type="button" onclick={() => (poster = true)}>
+						<Icon name="picture" />{w().poster}
+					</button>{/if}
+				{#if session.may('put-template')}<button type="button" onclick={() => (saveTemplate = true)}>
+						<Icon name="copy" />{w().template}
+					</button>{/if}
 				{#if mayChange}
-					{#if link?.state === 'active'}<button type="button" onclick={() => void set('paused')}><Icon name="pause" />{w().pause}</button>{/if}
-					{#if link?.state === 'paused'}<button type="button" onclick={() => void set('active')}><Icon name="next" />{w().resume}</button>{/if}
+					{#if link?.state === 'active'}<button type="button" onclick={() => void set('paused')}>
+							<Icon name="pause" />{w().pause}
+						</button>{/if}
+					{#if link?.state === 'paused'}<button type="button" onclick={() => void set('active')}>
+							<Icon name="next" />{w().resume}
+						</button>{/if}
 					<button type="button" onclick={() => void remove()}><Icon name="trash" />{w().delete}</button>
 				{/if}
 			</Menu>
@@ -143,15 +186,28 @@
 			{#if counted && !example.shown}<VisitorViews {link} />{/if}
 		</div>
 		<aside>
-			{#if mayChange}{#key link.id}<Edit bind:form {link} onsave={(saved) => (link = saved)} />{/key}{:else}<section><h2>{linksWords().columns.leads}</h2><p>{escapeControls(link.url)}</p></section>{/if}
+			{#if mayChange}{#key link.id}<Edit
+						bind:form
+						{link}
+						onsave={(saved) => (link = saved)}
+					/>{/key}{:else}<section>
+					<h2>{linksWords().columns.leads}</h2>
+					<p>{escapeControls(link.url)}</p>
+				</section>{/if}
 			<History {link} onchange={(changed) => (link = changed)} onversions={(all) => (versions = all)} />
 		</aside>
 	</div>
-	{#if poster}<Lazy within load={() => import('../groups/Poster.svelte')} code={link} onclose={() => (poster = false)} />{/if}
+	{#if poster}<Lazy
+			within
+			load={() => import('../groups/Poster.svelte')}
+			code={link}
+			onclose={() => (poster = false)}
+		/>{/if}
 	{#if showCode}<Code {link} onclose={() => (showCode = false)} />{/if}
 {:else if statusOf(failed) === 404}
 	<Empty title={w().gone} whole>
-		{#if like}{w().like} <a class="way" href={linkPath(domain, like)}>{escapeControls(like)}</a>{w().likeHow} <a class="way" href="/settings">{w().settings}</a><br />{/if}
+		{#if like}{w().like} <a class="way" href={linkPath(domain, like)}>{escapeControls(like)}</a>{w().likeHow}
+			<a class="way" href="/settings">{w().settings}</a><br />{/if}
 		<a class="way" href="/links">{w().all}</a>
 	</Empty>
 {:else if failed}

@@ -31,15 +31,33 @@
 	<Field label={w().preview.title} bind:value={value.title} {error} />
 	<Field label={w().preview.text} bind:value={value.text} />
 	{#if own}<div><Button onclick={() => (value.image = '')}>{pageWords().without}</Button></div>
-	{:else}<Field label={w().preview.image} bind:value={value.image} type="url" placeholder="https://" error={unread ? pageWords().noPicture : undefined} />{/if}
-	<label>{w().preview.upload}<input type="file" accept="image/*" onchange={(event) => void upload(event.currentTarget)} /></label>
+	{:else}<Field
+			label={w().preview.image}
+			bind:value={value.image}
+			type="url"
+			placeholder="https://"
+			error={unread ? pageWords().noPicture : undefined}
+		/>{/if}
+	<label>
+		{w().preview.upload}<input
+			type="file"
+			accept="image/*"
+			onchange={(event) => void upload(event.currentTarget)}
+		/>
+	</label>
 	{#if own && unread}<p role="alert">{pageWords().noPicture}</p>{/if}
 	{#if value.title || value.text || value.image}
 		<figure>
 			<figcaption class="second">{w().preview.look}</figcaption>
 			<div class="card">
-				<div><strong>{value.title}</strong><p class="second">{value.text}</p></div>
-				{#if own}<img src={value.image} alt="" width="56" height="56" />{:else if value.image}<Icon name="picture" size={56} />{/if}
+				<div>
+					<strong>{value.title}</strong>
+					<p class="second">{value.text}</p>
+				</div>
+				{#if own}<img src={value.image} alt="" width="56" height="56" />{:else if value.image}<Icon
+						name="picture"
+						size={56}
+					/>{/if}
 			</div>
 		</figure>
 	{/if}

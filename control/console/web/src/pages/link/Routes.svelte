@@ -13,8 +13,13 @@
 
 	/** What most routes are about comes first. */
 	const phones = ['ios', 'android', 'harmonyos'];
-	const order = (id: string, kind: string) => (phones.includes(id) ? phones.indexOf(id) : 10 + ['os', 'form', 'app'].indexOf(kind));
-	const choices = $derived(catalog.platforms.filter((p) => ['os', 'form', 'app'].includes(p.kind)).sort((a, b) => order(a.id, a.kind) - order(b.id, b.kind)));
+	const order = (id: string, kind: string) =>
+		phones.includes(id) ? phones.indexOf(id) : 10 + ['os', 'form', 'app'].indexOf(kind);
+	const choices = $derived(
+		catalog.platforms
+			.filter((p) => ['os', 'form', 'app'].includes(p.kind))
+			.sort((a, b) => order(a.id, a.kind) - order(b.id, b.kind)),
+	);
 
 	function change(i: number, route: Partial<Route>) {
 		value = value.map((old, at) => (at === i ? { ...old, ...route } : old));
@@ -33,17 +38,42 @@
 		{@const wrong = error(`routes[${i}].to`) ?? error(`routes[${i}].when`)}
 		<div class="route">
 			<Menu label={conditions(route.when) || w().who} look="tool" side="left" stay>
-				{#snippet face()}<span class="clip">{conditions(route.when) || w().who}</span><Icon name="down" size={16} />{/snippet}
+				{#snippet face()}<span class="clip">{conditions(route.when) || w().who}</span><Icon
+						name="down"
+						size={16}
+					/>{/snippet}
 				{#each choices as platform (platform.id)}
-					<label><input type="checkbox" checked={route.when?.platforms?.includes(platform.id) ?? false} onchange={() => toggle(i, platform.id)} />{catalog.name(platform.id)}</label>
+					<label>
+						<input
+							type="checkbox"
+							checked={route.when?.platforms?.includes(platform.id) ?? false}
+							onchange={() => toggle(i, platform.id)}
+						/>{catalog.name(platform.id)}
+					</label>
 				{/each}
 			</Menu>
-			<Button kind="bare" icon="close" label={w().removeRoute} onclick={() => (value = value.filter((_, at) => at !== i))} />
-			<input class:wrong type="url" aria-label={w().routeTo} placeholder="https://" value={route.to} oninput={(event) => change(i, { to: event.currentTarget.value })} />
+			<Button
+				kind="bare"
+				icon="close"
+				label={w().removeRoute}
+				onclick={() => (value = value.filter((_, at) => at !== i))}
+			/>
+			<input
+				class:wrong
+				type="url"
+				aria-label={w().routeTo}
+				placeholder="https://"
+				value={route.to}
+				oninput={(event) => change(i, { to: event.currentTarget.value })}
+			/>
 			{#if wrong}<p class="bad">{wrong}</p>{/if}
 		</div>
 	{/each}
-	<span class="add"><Button kind="bare" icon="plus" onclick={() => (value = [...value, { when: { platforms: [] }, to: '' }])}>{w().addRoute}</Button></span>
+	<span class="add">
+		<Button kind="bare" icon="plus" onclick={() => (value = [...value, { when: { platforms: [] }, to: '' }])}>
+			{w().addRoute}
+		</Button>
+	</span>
 </div>
 
 <style>

@@ -15,7 +15,19 @@
 	/** Saves what a link has in common with others like it. */
 	let { link, onclose }: { link: Link; onclose: () => void } = $props();
 
-	const shared = ['tags', 'guard', 'allow', 'refused', 'fallback_url', 'preview', 'forward', 'filters', 'status', 'campaign', 'space'] as const;
+	const shared = [
+		'tags',
+		'guard',
+		'allow',
+		'refused',
+		'fallback_url',
+		'preview',
+		'forward',
+		'filters',
+		'status',
+		'campaign',
+		'space',
+	] as const;
 	const given = $derived(shared.filter((field) => show(field, link[field]) !== show(field, null)));
 	let title = $state('');
 	let busy = $state(false);
@@ -33,7 +45,12 @@
 </script>
 
 <Dialog open title={w().template} {onclose}>
-	<Field label={w().templateName} bind:value={title} error={isTaken(failed) ? w().templateTaken : failed ? errorMessage(failed) : undefined} oninput={() => (failed = undefined)} />
+	<Field
+		label={w().templateName}
+		bind:value={title}
+		error={isTaken(failed) ? w().templateTaken : failed ? errorMessage(failed) : undefined}
+		oninput={() => (failed = undefined)}
+	/>
 	<p class="second">{w().templateHas(listed(given.map(fieldName)))}</p>
 	{#snippet actions()}
 		<Button onclick={onclose}>{common().cancel}</Button>

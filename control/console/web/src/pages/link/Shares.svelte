@@ -6,14 +6,24 @@
 	import { linkWords as w } from './words';
 
 	/** Destinations among which visitors are distributed by share; none: all go to the link's own. */
-	let { value = $bindable(), own, error }: { value: Share[]; own: string; error?: (at: string) => string | undefined } = $props();
+	let {
+		value = $bindable(),
+		own,
+		error,
+	}: { value: Share[]; own: string; error?: (at: string) => string | undefined } = $props();
 
 	const sum = $derived(value.reduce((all, { weight }) => all + weight, 0));
 
 	function change(i: number, share: Partial<Share>) {
 		value = value.map((old, at) => (at === i ? { ...old, ...share } : old));
 	}
-	const add = () => (value = value.length ? [...value, { url: '', weight: 1 }] : [{ url: own, weight: 1 }, { url: '', weight: 1 }]);
+	const add = () =>
+		(value = value.length
+			? [...value, { url: '', weight: 1 }]
+			: [
+					{ url: own, weight: 1 },
+					{ url: '', weight: 1 },
+				]);
 	/** One destination alone is no distribution. */
 	const remove = (i: number) => (value = value.length > 2 ? value.filter((_, at) => at !== i) : []);
 </script>
@@ -21,16 +31,29 @@
 <div class="shares">
 	{#each value as share, i (i)}
 		<Field
-			label={w().shareURL(String.fromCharCode(65 + i))} hint={sum ? percent(share.weight / sum) : undefined} bind:value={() => share.url, (url) => change(i, { url })}
-			type="url" placeholder="https://" error={error?.(`split.targets[${i}].url`)}
+			label={w().shareURL(String.fromCharCode(65 + i))}
+			hint={sum ? percent(share.weight / sum) : undefined}
+			bind:value={() => share.url, (url) => change(i, { url })}
+			type="url"
+			placeholder="https://"
+			error={error?.(`split.targets[${i}].url`)}
 		/>
 		<Field
-			label={w().share} bind:value={() => String(share.weight), (weight) => change(i, { weight: Math.min(10_000, Number(weight.replace(/\D/g, ''))) })}
-			inputmode="numeric" error={error?.(`split.targets[${i}].weight`)}
+			label={w().share}
+			bind:value={
+				() => String(share.weight),
+				(weight) => change(i, { weight: Math.min(10_000, Number(weight.replace(/\D/g, ''))) })
+			}
+			inputmode="numeric"
+			error={error?.(`split.targets[${i}].weight`)}
 		/>
-		<span class="remove"><Button kind="bare" icon="close" label={w().removeRoute} onclick={() => remove(i)} /></span>
+		<span class="remove">
+			<Button kind="bare" icon="close" label={w().removeRoute} onclick={() => remove(i)} />
+		</span>
 	{/each}
-	<span class="add"><Button kind="bare" icon="plus" onclick={add}>{value.length ? w().addRoute : w().addShare}</Button></span>
+	<span class="add">
+		<Button kind="bare" icon="plus" onclick={add}>{value.length ? w().addRoute : w().addShare}</Button>
+	</span>
 </div>
 
 <style>

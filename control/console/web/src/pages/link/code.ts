@@ -21,14 +21,20 @@ export interface Look {
 
 const kept = 'code';
 /** The look that was last used for a code. */
-export const lastLook = (): Look => ({ ...recall(kept, { dark: '#000000', light: '#ffffff', style: 'square' as const, logo: '' }), label: '' });
+export const lastLook = (): Look => ({
+	...recall(kept, { dark: '#000000', light: '#ffffff', style: 'square' as const, logo: '' }),
+	label: '',
+});
 export const keepLook = ({ label: _, ...look }: Look): void => keep(kept, look);
 
 /** Reads a logo, which may be a drawing without a size; empty: the file is not a picture. */
 export async function logoOf(file: File): Promise<string> {
 	const image = new Image();
 	image.src = URL.createObjectURL(file);
-	const read = await image.decode().then(() => true, () => false);
+	const read = await image.decode().then(
+		() => true,
+		() => false,
+	);
 	URL.revokeObjectURL(image.src);
 	if (!read) {
 		return '';
@@ -36,7 +42,10 @@ export async function logoOf(file: File): Promise<string> {
 	const [width, height] = [image.naturalWidth || 1, image.naturalHeight || 1];
 	const longest = Math.max(width, height);
 	const scale = (file.type === 'image/svg+xml' ? 600 : Math.min(600, longest)) / longest;
-	const canvas = Object.assign(document.createElement('canvas'), { width: Math.ceil(width * scale), height: Math.ceil(height * scale) });
+	const canvas = Object.assign(document.createElement('canvas'), {
+		width: Math.ceil(width * scale),
+		height: Math.ceil(height * scale),
+	});
 	canvas.getContext('2d')?.drawImage(image, 0, 0, canvas.width, canvas.height);
 	return canvas.toDataURL('image/png');
 }
@@ -46,7 +55,11 @@ export const posterSize = 2362;
 
 /** A text as a file's name, without its extension, that every system accepts. */
 export const fileName = (text: string): string =>
-	[...text.replace(/[^\p{L}\p{M}\p{N}_]+/gu, '-').replace(/^-|-$/g, '')].slice(0, 60).join('').replace(/^(|con|prn|aux|nul|com.|lpt.)$/i, 'code-$1').replace(/-$/, '');
+	[...text.replace(/[^\p{L}\p{M}\p{N}_]+/gu, '-').replace(/^-|-$/g, '')]
+		.slice(0, 60)
+		.join('')
+		.replace(/^(|con|prn|aux|nul|com.|lpt.)$/i, 'code-$1')
+		.replace(/-$/, '');
 
 const places = 'places';
 const downloaded = (): Record<string, string[]> => recall(places, {});
@@ -71,14 +84,30 @@ const base64 = (logo: string): string => logo.slice(logo.indexOf(',') + 1);
 const hex = (color: string) => color.replace('#', '');
 
 /** Draws a link's code, or the one for a place. */
-export async function draw(link: Named, look: Look, size: number, format: 'png' | 'svg', source?: string): Promise<Blob> {
+export async function draw(
+	link: Named,
+	look: Look,
+	size: number,
+	format: 'png' | 'svg',
+	source?: string,
+): Promise<Blob> {
 	const path = { domain: link.domain, slug: link.slug };
-	const query = { size, format, style: look.style, dark: hex(look.dark), light: hex(look.light), ...(source ? { source } : {}) };
+	const query = {
+		size,
+		format,
+		style: look.style,
+		dark: hex(look.dark),
+		light: hex(look.light),
+		...(source ? { source } : {}),
+	};
 	const { data, error } = await settle(
 		look.logo
 			? api.POST('/v1/links/{domain}/{slug}/qr', {
-					params: { path, query }, parseAs: 'blob',
-					body: Uint8Array.from(atob(base64(look.logo)), (c) => c.charCodeAt(0)) as unknown as string, bodySerializer: (body) => body as unknown as string, headers: { 'Content-Type': 'image/png' },
+					params: { path, query },
+					parseAs: 'blob',
+					body: Uint8Array.from(atob(base64(look.logo)), (c) => c.charCodeAt(0)) as unknown as string,
+					bodySerializer: (body) => body as unknown as string,
+					headers: { 'Content-Type': 'image/png' },
 				})
 			: api.GET('/v1/links/{domain}/{slug}/qr', { params: { path, query }, parseAs: 'blob' }),
 	);
@@ -86,9 +115,13 @@ export async function draw(link: Named, look: Look, size: number, format: 'png' 
 		throw error;
 	}
 	const picture = data as unknown as Blob;
-	if (format === 'svg' && size > 512) { // to print, with 300 dots an inch
+	if (format === 'svg' && size > 512) {
+		// to print, with 300 dots an inch
 		const side = `${Math.round((size / 300) * 25.4)}mm`;
-		return new Blob([(await picture.text()).replace(/width="\d+" height="\d+"/, `width="${side}" height="${side}"`)], { type: picture.type });
+		return new Blob(
+			[(await picture.text()).replace(/width="\d+" height="\d+"/, `width="${side}" height="${side}"`)],
+			{ type: picture.type },
+		);
 	}
 	return look.label.trim() && format === 'png' ? withLabel(picture, look) : picture;
 }
@@ -120,8 +153,16 @@ async function withLabel(code: Blob, look: Look): Promise<Blob> {
 export async function drawMany(link: Named, look: Look, size: number, sources: string[]): Promise<Blob> {
 	const { data, error } = await settle(
 		api.POST('/v1/links/{domain}/{slug}/qr/placements', {
-			params: { path: { domain: link.domain, slug: link.slug } }, parseAs: 'blob',
-			body: { sources, size, ...(look.logo ? { logo: base64(look.logo) } : {}), style: look.style, dark: hex(look.dark), light: hex(look.light) },
+			params: { path: { domain: link.domain, slug: link.slug } },
+			parseAs: 'blob',
+			body: {
+				sources,
+				size,
+				...(look.logo ? { logo: base64(look.logo) } : {}),
+				style: look.style,
+				dark: hex(look.dark),
+				light: hex(look.light),
+			},
 		}),
 	);
 	if (!data) {
@@ -133,7 +174,9 @@ export async function drawMany(link: Named, look: Look, size: number, sources: s
 /** How different two colours look, from 1 to 21, as WCAG defines it. */
 export function contrast(a: string, b: string): number {
 	const light = (color: string) => {
-		const [r = 0, g = 0, b = 0] = [1, 3, 5].map((i) => Number.parseInt(color.slice(i, i + 2), 16) / 255).map((c) => (c <= 0.03928 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4));
+		const [r = 0, g = 0, b = 0] = [1, 3, 5]
+			.map((i) => Number.parseInt(color.slice(i, i + 2), 16) / 255)
+			.map((c) => (c <= 0.03928 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4));
 		return 0.2126 * r + 0.7152 * g + 0.0722 * b;
 	};
 	const [low = 0, high = 0] = [light(a), light(b)].sort((x, y) => x - y);

@@ -50,10 +50,12 @@ export const valuesOf = (link: Link): Values => ({
 	...(Object.fromEntries(freeTexts.map(({ name }) => [name, link[name]])) as Texts),
 });
 
-const same = (a: unknown, b: unknown): boolean => JSON.stringify(Array.isArray(a) ? [...a].sort() : a) === JSON.stringify(Array.isArray(b) ? [...b].sort() : b);
+const same = (a: unknown, b: unknown): boolean =>
+	JSON.stringify(Array.isArray(a) ? [...a].sort() : a) === JSON.stringify(Array.isArray(b) ? [...b].sort() : b);
 
 /** The fields in which two versions differ. */
-export const differing = (a: Values, b: Values): Field[] => (Object.keys(a) as Field[]).filter((field) => !same(a[field], b[field]));
+export const differing = (a: Values, b: Values): Field[] =>
+	(Object.keys(a) as Field[]).filter((field) => !same(a[field], b[field]));
 
 /** The request body: only the fields that changed. */
 export function patch(from: Values, to: Values): Schemas['LinkPatch'] {
@@ -84,9 +86,17 @@ export function compare(base: Values, mine: Values, theirs: Values): Conflict {
 	const changed = differing(base, mine);
 	const their = differing(base, theirs);
 	const both = changed.filter((field) => their.includes(field) && !same(mine[field], theirs[field]));
-	return { theirs, both, mine: changed.filter((f) => !their.includes(f)), their: their.filter((f) => !changed.includes(f)) };
+	return {
+		theirs,
+		both,
+		mine: changed.filter((f) => !their.includes(f)),
+		their: their.filter((f) => !changed.includes(f)),
+	};
 }
 
 /** Their version, with the fields that only I changed and those in keep. */
 export const merge = (conflict: Conflict, mine: Values, keep: Field[]): Values =>
-	({ ...conflict.theirs, ...Object.fromEntries([...conflict.mine, ...keep].map((field) => [field, mine[field]])) }) as Values;
+	({
+		...conflict.theirs,
+		...Object.fromEntries([...conflict.mine, ...keep].map((field) => [field, mine[field]])),
+	}) as Values;

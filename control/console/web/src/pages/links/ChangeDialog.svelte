@@ -14,7 +14,13 @@
 	import { linksWords as w } from './words';
 
 	/** Changes many links at once, after a preview. */
-	let { verb, target, tag, ondone, onclose }: { verb: Verb; target: Target; tag: string; ondone: () => void; onclose: () => void } = $props();
+	let {
+		verb,
+		target,
+		tag,
+		ondone,
+		onclose,
+	}: { verb: Verb; target: Target; tag: string; ondone: () => void; onclose: () => void } = $props();
 
 	let inputs = $state({ add: untrack(() => (tag ? [tag] : [])), remove: [] as string[], end: '', from: '', to: '' });
 	let shown: Job | undefined = $state.raw();
@@ -42,14 +48,26 @@
 	}
 
 	async function look() {
-		error = verb === 'tag' && !inputs.add.length && !inputs.remove.length ? w().needsTag : verb === 'move' && !inputs.to.trim() ? w().needsDestination : undefined;
+		error =
+			verb === 'tag' && !inputs.add.length && !inputs.remove.length
+				? w().needsTag
+				: verb === 'move' && !inputs.to.trim()
+					? w().needsDestination
+					: undefined;
 		if (!error) {
 			await attempt(async () => void (shown = await preview(edit)));
 		}
 	}
 
 	function keys(event: KeyboardEvent) {
-		if (event.key === 'Enter' && event.target instanceof HTMLInputElement && !event.defaultPrevented && !event.isComposing && !busy && !shown) {
+		if (
+			event.key === 'Enter' &&
+			event.target instanceof HTMLInputElement &&
+			!event.defaultPrevented &&
+			!event.isComposing &&
+			!busy &&
+			!shown
+		) {
 			void look();
 		}
 	}
@@ -84,13 +102,39 @@
 		<!-- svelte-ignore a11y_no_static_element_interactions -->
 		<div class="inputs" oninput={() => (shown = undefined)} onkeydown={keys}>
 			{#if verb === 'tag'}
-				<Tags autofocus label={w().addTags} bind:value={() => inputs.add, (value) => { inputs.add = value; shown = undefined; }} />
-				<Tags label={w().removeTags} bind:value={() => inputs.remove, (value) => { inputs.remove = value; shown = undefined; }} />
+				<Tags
+					autofocus
+					label={w().addTags}
+					bind:value={
+						() => inputs.add,
+						(value) => {
+							inputs.add = value;
+							shown = undefined;
+						}
+					}
+				/>
+				<Tags
+					label={w().removeTags}
+					bind:value={
+						() => inputs.remove,
+						(value) => {
+							inputs.remove = value;
+							shown = undefined;
+						}
+					}
+				/>
 			{:else if verb === 'end'}
 				<Field label={w().endsOn} type="datetime-local" bind:value={inputs.end} />
 			{:else}
 				<Field label={w().to} inputmode="url" placeholder="https://" bind:value={inputs.to} />
-				<Field label={w().from} optional inputmode="url" placeholder="https://old.example/" help={w().fromHow} bind:value={inputs.from} />
+				<Field
+					label={w().from}
+					optional
+					inputmode="url"
+					placeholder="https://old.example/"
+					help={w().fromHow}
+					bind:value={inputs.from}
+				/>
 			{/if}
 		</div>
 	{/if}

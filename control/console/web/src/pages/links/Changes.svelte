@@ -20,18 +20,28 @@
 				{#each change.changes ?? [] as field (field.field)}
 					{@const [before, after] = past ? [field.after, field.before] : [field.before, field.after]}
 					{@const edited = editedIn(field.field, before, after)}
-					<span class="second"><span class="soft">{fieldName(field.field)}</span> {#if edited}<ins>{edited}</ins>{:else}<del>{show(field.field, before)}</del> → <ins>{show(field.field, after)}</ins>{/if}</span>
+					<span class="second">
+						<span class="soft">{fieldName(field.field)}</span>
+						{#if edited}<ins>{edited}</ins>{:else}<del>{show(field.field, before)}</del> →
+							<ins>{show(field.field, after)}</ins>{/if}
+					</span>
 				{:else}
 					<span class="second clip">{escapeControls(change.url)}</span>
 				{/each}
 			</li>
 		{/each}
-		{#if job.changed > changes.length && changes.length}<li class="second">{w().andMore(job.changed - changes.length)}</li>{/if}
+		{#if job.changed > changes.length && changes.length}<li class="second">
+				{w().andMore(job.changed - changes.length)}
+			</li>{/if}
 	</ul>
 	{#if past && job.skipped}<p class="second">{w().since(job.skipped)}</p>{/if}
 	{#if job.failed && !past}
 		<p class="bad">{w().cannot(job.failed)}</p>
-		<ul>{#each (job.problems ?? []).slice(0, 5) as problem, i (i)}<li class="second">{escapeControls(problem.link)}: {escapeControls(problem.text)}</li>{/each}</ul>
+		<ul>
+			{#each (job.problems ?? []).slice(0, 5) as problem, i (i)}<li class="second">
+					{escapeControls(problem.link)}: {escapeControls(problem.text)}
+				</li>{/each}
+		</ul>
 	{/if}
 </section>
 

@@ -19,7 +19,13 @@
 	let error: unknown = $state.raw();
 	const prefix = 'undo of ';
 	/** Ids of those that were undone completely. */
-	const undone = $derived(new Set(edits?.flatMap(({ what, skipped, failed }) => (what.startsWith(prefix) && !(skipped + failed) ? [what.slice(prefix.length).split(' ')[0]] : []))));
+	const undone = $derived(
+		new Set(
+			edits?.flatMap(({ what, skipped, failed }) =>
+				what.startsWith(prefix) && !(skipped + failed) ? [what.slice(prefix.length).split(' ')[0]] : [],
+			),
+		),
+	);
 	const undoable = (edit: Edit) => edit.status !== 'running' && edit.changed > 0 && !undone.has(edit.id);
 	/** The links that an edit left as they were, by its id. */
 	let left: Record<string, Schemas['EditNote'][]> = $state.raw({});
@@ -28,7 +34,9 @@
 	let shown: Record<string, Edit> = $state.raw({});
 
 	async function look({ id }: Edit) {
-		const answer = await settle(api.POST('/v1/edits/{id}/undo', { params: { path: { id }, query: { dry_run: true } } }));
+		const answer = await settle(
+			api.POST('/v1/edits/{id}/undo', { params: { path: { id }, query: { dry_run: true } } }),
+		);
 		error = answer.error;
 		if (answer.data) {
 			shown = { ...shown, [id]: answer.data };
@@ -41,11 +49,24 @@
 			return w().undoing;
 		}
 		return listed(
-			what.slice(what.indexOf(': ') + 2).split('; ').map((part) => {
-				const [verb, ...rest] = part.split(' ');
-				const names = rest.join(' ');
-				return verb === 'set' ? names.split(', ').map(fieldName).join(' · ') : verb === 'add' ? `+ ${names}` : verb === 'remove' ? `− ${names}` : verb === 'delete' ? w().do.delete : verb === 'move' ? names.replace(' to ', ' → ') : part;
-			}),
+			what
+				.slice(what.indexOf(': ') + 2)
+				.split('; ')
+				.map((part) => {
+					const [verb, ...rest] = part.split(' ');
+					const names = rest.join(' ');
+					return verb === 'set'
+						? names.split(', ').map(fieldName).join(' · ')
+						: verb === 'add'
+							? `+ ${names}`
+							: verb === 'remove'
+								? `− ${names}`
+								: verb === 'delete'
+									? w().do.delete
+									: verb === 'move'
+										? names.replace(' to ', ' → ')
+										: part;
+				}),
 		);
 	}
 
@@ -53,7 +74,9 @@
 		const answer = await settle(api.GET('/v1/edits'));
 		edits = answer.data?.edits ?? edits;
 		error = answer.error;
-		for (const { id } of (edits ?? []).filter((edit) => edit.skipped + edit.failed && !left[edit.id]).slice(0, 20)) {
+		for (const { id } of (edits ?? [])
+			.filter((edit) => edit.skipped + edit.failed && !left[edit.id])
+			.slice(0, 20)) {
 			const { data } = await settle(api.GET('/v1/edits/{id}', { params: { path: { id } } }));
 			left = { ...left, [id]: data?.problems ?? [] };
 		}
@@ -64,7 +87,11 @@
 	});
 
 	async function undo(edit: Edit) {
-		const answer = await settle(api.POST('/v1/edits/{id}/undo', { params: { path: { id: edit.id }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.POST('/v1/edits/{id}/undo', {
+				params: { path: { id: edit.id }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		await read();
 		error = answer.error;
 		if (answer.data) {
@@ -79,10 +106,18 @@
 <ul>
 	{#each edits ?? [] as edit (edit.id)}
 		<li>
-			<div><strong>{escapeControls(title(edit))}</strong><br /><span class="second">{w().changed(edit.changed)} · {moment(edit.started_at)}{undone.has(edit.id) ? ` · ${w().isUndone}` : ''}</span>
+			<div>
+				<strong>{escapeControls(title(edit))}</strong><br /><span class="second">
+					{w().changed(edit.changed)} · {moment(edit.started_at)}{undone.has(edit.id)
+						? ` · ${w().isUndone}`
+						: ''}
+				</span>
 				{#each left[edit.id] ?? [] as one (one.link)}
 					{@const at = one.link.indexOf('/')}
-					<p class="second"><a href={linkPath(one.link.slice(0, at), one.link.slice(at + 1))}>{escapeControls(one.link)}</a> {escapeControls(one.text)}</p>
+					<p class="second">
+						<a href={linkPath(one.link.slice(0, at), one.link.slice(at + 1))}>{escapeControls(one.link)}</a>
+						{escapeControls(one.text)}
+					</p>
 				{/each}
 				{#if undoable(edit)}
 					<details ontoggle={(event) => event.currentTarget.open && void look(edit)}>

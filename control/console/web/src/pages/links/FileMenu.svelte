@@ -10,5 +10,7 @@
 
 <Menu label={w().files} {side}>
 	{#snippet face()}{w().files}<Icon name="down" size={16} />{/snippet}
-	{#each Object.keys(files) as File[] as file (file)}<button type="button" onclick={() => void onfile(file)}>{w().file[file]}</button>{/each}
+	{#each Object.keys(files) as File[] as file (file)}<button type="button" onclick={() => void onfile(file)}>
+			{w().file[file]}
+		</button>{/each}
 </Menu>

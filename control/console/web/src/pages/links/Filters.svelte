@@ -54,7 +54,10 @@
 	const platforms = $derived(catalog.platforms.filter((p) => p.kind === 'app'));
 	const states = ['active', 'paused', 'archived', 'banned'];
 	/** Of somebody who sees no other links, all are their own. */
-	const others = $derived(session.me?.kind === 'user' && (session.seesAll || !!session.me.only?.domains?.length || !!session.me.only?.spaces?.length));
+	const others = $derived(
+		session.me?.kind === 'user' &&
+			(session.seesAll || !!session.me.only?.domains?.length || !!session.me.only?.spaces?.length),
+	);
 	spaces.load();
 
 	let person = $state('');
@@ -62,7 +65,9 @@
 		const id = filter.person ?? '';
 		person = who(id, id);
 		if (id && id !== 'me' && session.may('get-user')) {
-			void settle(api.GET('/v1/users/{id}', { params: { path: { id } } })).then(({ data }) => (person = data ? who(id, data.name) : person));
+			void settle(api.GET('/v1/users/{id}', { params: { path: { id } } })).then(
+				({ data }) => (person = data ? who(id, data.name) : person),
+			);
 		}
 	});
 </script>
@@ -71,21 +76,50 @@
 	{@const chosen = filter[name]}
 	{#if chosen}
 		<button class="chosen" type="button" onclick={() => route.set({ [name]: '' })}>
-			{labelled(w()[name], escapeControls(options.find(([value]) => value === chosen)?.[1] ?? chosen))}<Icon name="close" size={16} />
+			{labelled(w()[name], escapeControls(options.find(([value]) => value === chosen)?.[1] ?? chosen))}<Icon
+				name="close"
+				size={16}
+			/>
 		</button>
 	{:else if options.length}
 		<Menu label={w()[name]} look="tool" side="left">
 			{#snippet face()}{w()[name]}<Icon name="down" size={16} />{/snippet}
-			{#each options as [value, text] (value)}<button type="button" onclick={() => route.set({ [name]: value })}>{escapeControls(text)}</button>{/each}
+			{#each options as [value, text] (value)}<button type="button" onclick={() => route.set({ [name]: value })}>
+					{escapeControls(text)}
+				</button>{/each}
 		</Menu>
 	{/if}
 {/snippet}
 
 <div class="filters">
-	<form role="search" aria-label={w().search} onsubmit={(event) => { event.preventDefault(); clearTimeout(timer); route.set({ q: queryOf(typed) }); }}>
+	<form
+		role="search"
+		aria-label={w().search}
+		onsubmit={(event) => {
+			event.preventDefault();
+			clearTimeout(timer);
+			route.set({ q: queryOf(typed) });
+		}}
+	>
 		<Icon name="search" size={18} />
-		<input type="search" placeholder={w().search} aria-label={w().search} data-key="f" bind:value={typed} oninput={(event) => !(event as unknown as InputEvent).isComposing && search()} oncompositionend={search} />
-		{#if typed}<Button kind="bare" icon="close" label={w().clearSearch} onclick={() => { typed = ''; route.set({ q: '' }); }} />{/if}
+		<input
+			type="search"
+			placeholder={w().search}
+			aria-label={w().search}
+			data-key="f"
+			bind:value={typed}
+			oninput={(event) => !(event as unknown as InputEvent).isComposing && search()}
+			oncompositionend={search}
+		/>
+		{#if typed}<Button
+				kind="bare"
+				icon="close"
+				label={w().clearSearch}
+				onclick={() => {
+					typed = '';
+					route.set({ q: '' });
+				}}
+			/>{/if}
 	</form>
 	{#if filter.person}
 		<button class="chosen" type="button" onclick={() => route.set({ person: '' })}>
@@ -95,12 +129,23 @@
 		<Button onclick={() => route.set({ person: 'me' })}>{w().mine}</Button>
 	{/if}
 	<TagFilter chosen={tagsOf(filter)} />
-	{@render choice('state', states.map((s) => [s, w().states[s] ?? s]))}
-	{@render choice('guard', platforms.map((p) => [p.id, catalog.name(p.id)]))}
-	{#if catalog.domains.length > 1}{@render choice('domain', catalog.domains.map((d) => [d.name, d.name]))}{/if}
+	{@render choice(
+		'state',
+		states.map((s) => [s, w().states[s] ?? s]),
+	)}
+	{@render choice(
+		'guard',
+		platforms.map((p) => [p.id, catalog.name(p.id)]),
+	)}
+	{#if catalog.domains.length > 1}{@render choice(
+			'domain',
+			catalog.domains.map((d) => [d.name, d.name]),
+		)}{/if}
 	{@render choice('space', spaces.options)}
 	{#each ['host', 'campaign'] as const as name (name)}
-		{#if filter[name]}<button class="chosen" type="button" onclick={() => route.set({ [name]: '' })}>{labelled(w()[name], escapeControls(filter[name] ?? ''))}<Icon name="close" size={16} /></button>{/if}
+		{#if filter[name]}<button class="chosen" type="button" onclick={() => route.set({ [name]: '' })}>
+				{labelled(w()[name], escapeControls(filter[name] ?? ''))}<Icon name="close" size={16} />
+			</button>{/if}
 	{/each}
 </div>
 

@@ -44,13 +44,16 @@
 		if (list.total === undefined) {
 			return list.links.length ? w().count(list.links.length, !list.complete) : '';
 		}
-		const of = filtered && list.everything !== undefined && list.everything >= list.total ? list.everything : undefined;
+		const of =
+			filtered && list.everything !== undefined && list.everything >= list.total ? list.everything : undefined;
 		return w().total(list.total, of, list.estimated);
 	});
 	/** A tag that somebody has come to give to links. */
 	const add = $derived(route.query.get('add') ?? '');
 	const filtered = $derived(Object.keys(filter).length > 0);
-	const target: Target = $derived(all ? { named: [], filter } : { named: [...selected.values()].map((l) => `${l.domain}/${l.slug}`) });
+	const target: Target = $derived(
+		all ? { named: [], filter } : { named: [...selected.values()].map((l) => `${l.domain}/${l.slug}`) },
+	);
 
 	onMount(() => {
 		catalog.load();
@@ -139,9 +142,14 @@
 	<h1>{w().title}</h1>
 	<span class="soft" role="status">{count}</span>
 	<div class="actions">
-		{#if session.may('put-domain')}<Button kind="bare" icon="command" onclick={copyCommand}>{common().copyCommand}</Button>{/if}
+		{#if session.may('put-domain')}<Button kind="bare" icon="command" onclick={copyCommand}>
+				{common().copyCommand}
+			</Button>{/if}
 		{#if session.may('import-links')}<Button kind="tool" href="/links/import">{w().import}</Button>{/if}
-		{#if session.may('create-link')}<Button kind="main" icon="plus" href="/new">{w().newLink} <Shortcut name="c" /></Button>{/if}
+		{#if session.may('create-link')}<Button kind="main" icon="plus" href="/new">
+				{w().newLink}
+				<Shortcut name="c" />
+			</Button>{/if}
 	</div>
 </header>
 <div class="filters">
@@ -151,11 +159,22 @@
 		{#if session.may('edit-links')}<a class="soft touch" href="/links/edits">{w().edits}</a>{/if}
 		{#if list.links.length}
 			<span class="phone">
-				{#if session.may('edit-links')}<Button kind="bare" pressed={picking} onclick={() => (picking ? done() : (picking = true))}>{w().pick}</Button>{:else}<FileMenu onfile={make} />{/if}
+				{#if session.may('edit-links')}<Button
+						kind="bare"
+						pressed={picking}
+						onclick={() => (picking ? done() : (picking = true))}
+					>
+						{w().pick}
+					</Button>{:else}<FileMenu onfile={make} />{/if}
 			</span>
 		{/if}
 		<a class="soft touch" href="/links/trash">{w().trash}</a>
-		{#if session.may('list-reports') && catalog.domains.some((one) => one.guest_url)}<a class="soft" href="/links/reports">{w().reports}</a>{/if}
+		{#if session.may('list-reports') && catalog.domains.some((one) => one.guest_url)}<a
+				class="soft"
+				href="/links/reports"
+			>
+				{w().reports}
+			</a>{/if}
 		{#if session.may('get-click-totals')}<span class="second">{w().clicksOf}</span>{/if}
 		<OrderMenu {order} />
 	</div>
@@ -163,7 +182,15 @@
 
 {#if add}<Note>{w().addTo(escapeControls(add))}</Note>{/if}
 {#if list.links.length}
-	<Table links={list.links} {selected} bind:picking onselect={select} onend={() => void list.more()} {order} onorder={(by) => route.set({ sort: by === 'newest' ? '' : by })} />
+	<Table
+		links={list.links}
+		{selected}
+		bind:picking
+		onselect={select}
+		onend={() => void list.more()}
+		{order}
+		onorder={(by) => route.set({ sort: by === 'newest' ? '' : by })}
+	/>
 {:else if list.busy}
 	<Loading rows={12} />
 {:else if !list.error}
@@ -174,16 +201,31 @@
 	{/if}
 {/if}
 {#if list.error}
-	<div class="error"><Note kind="bad">{errorMessage(list.error)}</Note><Button onclick={() => list.retry()}>{common().again}</Button></div>
+	<div class="error">
+		<Note kind="bad">{errorMessage(list.error)}</Note><Button onclick={() => list.retry()}>{common().again}</Button>
+	</div>
 {/if}
 
 {#if selected.size || all || picking}
-	<Tray count={selected.size} total={list.estimated ? undefined : list.total} {all} onall={() => (all = true)} onverb={(v) => (verb = v)} onfile={make} ondone={done} />
+	<Tray
+		count={selected.size}
+		total={list.estimated ? undefined : list.total}
+		{all}
+		onall={() => (all = true)}
+		onverb={(v) => (verb = v)}
+		onfile={make}
+		ondone={done}
+	/>
 {/if}
 {#if verb}
 	<ChangeDialog
-		{verb} {target} tag={add}
-		ondone={() => { done(); void list.load(filter, order); }}
+		{verb}
+		{target}
+		tag={add}
+		ondone={() => {
+			done();
+			void list.load(filter, order);
+		}}
 		onclose={() => (verb = undefined)}
 	/>
 {/if}

@@ -12,7 +12,11 @@
 <Menu label={`${w().order}: ${w().orders[order]}`}>
 	{#snippet face()}{w().orders[order]}<Icon name="down" size={16} />{/snippet}
 	{#each orders as other (other)}
-		<button type="button" aria-pressed={other === order} onclick={() => route.set({ sort: other === 'newest' ? '' : other })}>
+		<button
+			type="button"
+			aria-pressed={other === order}
+			onclick={() => route.set({ sort: other === 'newest' ? '' : other })}
+		>
 			{w().orders[other]}{#if other === order}<Icon name="check" size={16} />{/if}
 		</button>
 	{/each}

@@ -32,8 +32,19 @@
 	async function decide({ link, slug }: Report, ban: boolean) {
 		const params = { path: { domain: link.domain, slug: link.slug } };
 		const name = escapeControls(withoutScheme(link.short_url));
-		let wrong = ban ? (await settle(api.PATCH('/v1/links/{domain}/{slug}', { params, body: { state: 'banned', ban_reason: w().banReason } }))).error : undefined;
-		wrong ??= (await settle(api.DELETE('/v1/reports/{domain}/{slug}', { params: { path: { domain: link.domain, slug } } }))).error;
+		let wrong = ban
+			? (
+					await settle(
+						api.PATCH('/v1/links/{domain}/{slug}', {
+							params,
+							body: { state: 'banned', ban_reason: w().banReason },
+						}),
+					)
+				).error
+			: undefined;
+		wrong ??= (
+			await settle(api.DELETE('/v1/reports/{domain}/{slug}', { params: { path: { domain: link.domain, slug } } }))
+		).error;
 		if (!wrong) {
 			toasts.show(ban ? w().banned(name) : w().cleared(name));
 		}
@@ -52,13 +63,27 @@
 		{#each reports as one (one.link.id)}
 			<li>
 				<div>
-					<a href={linkPath(one.link.domain, one.link.slug)}><strong>{escapeControls(withoutScheme(one.link.short_url))}</strong></a>
+					<a href={linkPath(one.link.domain, one.link.slug)}>
+						<strong>{escapeControls(withoutScheme(one.link.short_url))}</strong>
+					</a>
 					<p class="second clip">{escapeControls(one.link.url)}</p>
-					<p class="second">{w().short[one.reason]} · {w().times(one.count, day(one.updated_at))}{one.text ? ` · ${escapeControls(one.text)}` : ''}</p>
+					<p class="second">
+						{w().short[one.reason]} · {w().times(one.count, day(one.updated_at))}{one.text
+							? ` · ${escapeControls(one.text)}`
+							: ''}
+					</p>
 				</div>
 				{#if session.mayChange(one.link)}
-					<Button label={`${w().fine}: ${escapeControls(one.link.slug)}`} onclick={() => decide(one, false)}>{w().fine}</Button>
-					<Button kind="second" label={`${w().ban}: ${escapeControls(one.link.slug)}`} onclick={() => decide(one, true)}>{w().ban}</Button>
+					<Button label={`${w().fine}: ${escapeControls(one.link.slug)}`} onclick={() => decide(one, false)}>
+						{w().fine}
+					</Button>
+					<Button
+						kind="second"
+						label={`${w().ban}: ${escapeControls(one.link.slug)}`}
+						onclick={() => decide(one, true)}
+					>
+						{w().ban}
+					</Button>
 				{/if}
 			</li>
 		{/each}

@@ -41,19 +41,51 @@
 
 <div class={['row', { selected, picking, held: select }]} role="row" {@attach select && hold(onpick)}>
 	<span class="pick" role="cell">
-		{#if select}<label><input type="checkbox" checked={selected} aria-label={w().select(name)} onchange={(event) => select(event.currentTarget.checked)} /></label>{/if}
+		{#if select}<label>
+				<input
+					type="checkbox"
+					checked={selected}
+					aria-label={w().select(name)}
+					onchange={(event) => select(event.currentTarget.checked)}
+				/>
+			</label>{/if}
 	</span>
-	<span class="slug clip" role="cell"><a href={linkPath(link.domain, link.slug)} onclick={tap}>{name}{#if domains && link.domain !== catalog.main?.name}<span class="soft">{` · ${link.domain}`}</span>{/if}</a></span>
-	<span class="title clip" role="cell">{escapeControls(link.title)}{#if !link.title}<span class="instead">{escapeControls(address)}</span>{/if}</span>
-	<span class="leads clip" role="cell">{escapeControls(link.url_host || address)}<span class="soft">{escapeControls(address.slice(address.indexOf('/') < 0 ? address.length : address.indexOf('/')))}</span></span>
+	<span class="slug clip" role="cell">
+		<a href={linkPath(link.domain, link.slug)} onclick={tap}>
+			{name}{#if domains && link.domain !== catalog.main?.name}<span class="soft">
+					{` · ${link.domain}`}
+				</span>{/if}
+		</a>
+	</span>
+	<span class="title clip" role="cell">
+		{escapeControls(link.title)}{#if !link.title}<span class="instead">{escapeControls(address)}</span>{/if}
+	</span>
+	<span class="leads clip" role="cell">
+		{escapeControls(link.url_host || address)}<span class="soft">
+			{escapeControls(address.slice(address.indexOf('/') < 0 ? address.length : address.indexOf('/')))}
+		</span>
+	</span>
 	<span class="guard" role="cell">
-		{#each (link.guard ?? []).slice(0, 5) as id (id)}<span title={catalog.name(id)}><Glyph {id} size={18} /><span class="visually-hidden">{catalog.name(id)}</span></span>{/each}
+		{#each (link.guard ?? []).slice(0, 5) as id (id)}<span title={catalog.name(id)}>
+				<Glyph {id} size={18} /><span class="visually-hidden">{catalog.name(id)}</span>
+			</span>{/each}
 	</span>
-	<span class="tags clip" role="cell">{#each link.tags ?? [] as tag (tag)}<span class="tag">{escapeControls(tag)}</span>{/each}</span>
-	<span class="state" role="cell">{#if now.kind !== 'live'}<State kind={now.kind}>{now.text}</State>{/if}</span>
-	<span class="days" role="cell">{#if counted}<Sparkline values={counted.days ?? []} quiet={now.kind === 'paused' || now.kind === 'ended'} />{/if}</span>
+	<span class="tags clip" role="cell">
+		{#each link.tags ?? [] as tag (tag)}<span class="tag">{escapeControls(tag)}</span>{/each}
+	</span>
+	<span class="state" role="cell">
+		{#if now.kind !== 'live'}<State kind={now.kind}>{now.text}</State>{/if}
+	</span>
+	<span class="days" role="cell">
+		{#if counted}<Sparkline
+				values={counted.days ?? []}
+				quiet={now.kind === 'paused' || now.kind === 'ended'}
+			/>{/if}
+	</span>
 	<span class="clicks" role="cell">{counted ? number(counted.people) : ''}</span>
-	<span class={['before', (more ?? 0) < 0 && now.kind === 'broken' ? 'bad' : 'soft']} role="cell">{more === undefined ? '' : `${more > 0 ? '+' : ''}${percent(more)}`}</span>
+	<span class={['before', (more ?? 0) < 0 && now.kind === 'broken' ? 'bad' : 'soft']} role="cell">
+		{more === undefined ? '' : `${more > 0 ? '+' : ''}${percent(more)}`}
+	</span>
 </div>
 
 <style>
@@ -136,7 +168,8 @@
 		font-weight: 650;
 	}
 	@media (pointer: coarse) {
-		.held { /* a long press selects it */
+		.held {
+			/* a long press selects it */
 			-webkit-touch-callout: none;
 			user-select: none;
 		}

@@ -40,7 +40,12 @@
 	const shown = $derived(links.slice(first, last));
 	const some = $derived(links.some((l) => selected.has(l.id)));
 	/** Columns that no link here has anything in leave their room to the others. */
-	const none = $derived([links.some((l) => l.guard?.length) || 'unguarded', links.some((l) => l.tags?.length) || 'untagged', links.some((l) => condition(l).kind !== 'live') || 'unmarked', links.some((l) => l.clicks?.before) || 'unchanged']);
+	const none = $derived([
+		links.some((l) => l.guard?.length) || 'unguarded',
+		links.some((l) => l.tags?.length) || 'untagged',
+		links.some((l) => condition(l).kind !== 'live') || 'unmarked',
+		links.some((l) => l.clicks?.before) || 'unchanged',
+	]);
 	const every = $derived(links.length > 0 && links.every((l) => selected.has(l.id)));
 
 	$effect(() => {
@@ -62,13 +67,31 @@
 	<div class="head" role="row">
 		<span role="columnheader">
 			{#if session.may('edit-links')}
-				<label><input type="checkbox" checked={every} indeterminate={some && !every} aria-label={w().selectShown} onchange={(event) => onselect(links, event.currentTarget.checked)} /></label>
+				<label>
+					<input
+						type="checkbox"
+						checked={every}
+						indeterminate={some && !every}
+						aria-label={w().selectShown}
+						onchange={(event) => onselect(links, event.currentTarget.checked)}
+					/>
+				</label>
 			{:else}<span class="visually-hidden">{w().select('')}</span>{/if}
 		</span>
 		{#each Object.entries(w().columns) as [name, text] (name)}
 			{@const by = sorts[name]}
-			<span class={name} role="columnheader" aria-sort={by && by === order ? (by === 'clicks' ? 'descending' : 'ascending') : undefined}>
-				{#if !counts && ['days', 'clicks', 'before'].includes(name)}<!-- nothing is in there -->{:else if by}<button type="button" class:by={by === order} onclick={() => onorder(by === order ? 'newest' : by)}>{text}{#if by === order}{by === 'clicks' ? ' ↓' : ' ↑'}{/if}</button>{:else}{text}{/if}
+			<span
+				class={name}
+				role="columnheader"
+				aria-sort={by && by === order ? (by === 'clicks' ? 'descending' : 'ascending') : undefined}
+			>
+				{#if !counts && ['days', 'clicks', 'before'].includes(name)}<!-- nothing is in there -->{:else if by}<button
+						type="button"
+						class:by={by === order}
+						onclick={() => onorder(by === order ? 'newest' : by)}
+					>
+						{text}{#if by === order}{by === 'clicks' ? ' ↓' : ' ↑'}{/if}
+					</button>{:else}{text}{/if}
 			</span>
 		{/each}
 	</div>
@@ -77,8 +100,15 @@
 		<!-- A row stays in its place: other links in it cost less than other rows. -->
 		{#each shown as link, i (first + i)}
 			<Row
-				{link} {picking} domains={catalog.domains.length > 1} selected={selected.has(link.id)} select={session.may('edit-links') ? (on) => onselect([link], on) : undefined}
-				onpick={() => { picking = true; onselect([link], true); }}
+				{link}
+				{picking}
+				domains={catalog.domains.length > 1}
+				selected={selected.has(link.id)}
+				select={session.may('edit-links') ? (on) => onselect([link], on) : undefined}
+				onpick={() => {
+					picking = true;
+					onselect([link], true);
+				}}
 			/>
 		{/each}
 		{#if last < links.length}<div class="space" style:height="{(links.length - last) * height}px"></div>{/if}
@@ -92,7 +122,9 @@
 		--tags: minmax(4rem, 1fr);
 		--state: minmax(7rem, 9rem);
 		--change: minmax(4rem, 5rem);
-		grid-template-columns: 2.75rem minmax(7rem, 1.3fr) minmax(7rem, 1.7fr) minmax(9rem, 2fr) var(--guard) var(--tags) var(--state) 7.5rem minmax(4rem, 5.5rem) var(--change);
+		grid-template-columns:
+			2.75rem minmax(7rem, 1.3fr) minmax(7rem, 1.7fr) minmax(9rem, 2fr) var(--guard) var(--tags)
+			var(--state) 7.5rem minmax(4rem, 5.5rem) var(--change);
 	}
 	.unguarded {
 		--guard: 0;
@@ -165,7 +197,9 @@
 	}
 	@media (max-width: 1023px) {
 		.table {
-			grid-template-columns: 2.75rem minmax(7rem, 1fr) minmax(7rem, 1.5fr) var(--guard) var(--state) 7.5rem minmax(4rem, 5.5rem) var(--change);
+			grid-template-columns:
+				2.75rem minmax(7rem, 1fr) minmax(7rem, 1.5fr) var(--guard) var(--state)
+				7.5rem minmax(4rem, 5.5rem) var(--change);
 		}
 		.leads,
 		.tags {

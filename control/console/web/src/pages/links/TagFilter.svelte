@@ -27,19 +27,35 @@
 	}
 	onMount(look);
 
-	const toggle = (tag: string) => route.set({ tag: chosen.includes(tag) ? chosen.filter((t) => t !== tag) : [...chosen, tag] });
+	const toggle = (tag: string) =>
+		route.set({ tag: chosen.includes(tag) ? chosen.filter((t) => t !== tag) : [...chosen, tag] });
 </script>
 
 {#if offered.length || typed}
 	<Menu label={w().tag} look={chosen.length ? 'chosen' : 'tool'} side="left" stay={!one}>
 		{#snippet face()}
-			<span class="names">{w().tag}{#if chosen.length}: {chosen.slice(0, named).map(escapeControls).join(', ')}{/if}</span>{#if chosen.length > named}<span>+{chosen.length - named}</span>{/if}<Icon name="down" size={16} />
+			<span class="names">
+				{w().tag}{#if chosen.length}: {chosen.slice(0, named).map(escapeControls).join(', ')}{/if}
+			</span>{#if chosen.length > named}<span>+{chosen.length - named}</span>{/if}<Icon name="down" size={16} />
 		{/snippet}
-		<input type="search" placeholder={w().findTag} aria-label={w().findTag} bind:value={typed} oninput={look} onclick={(event) => event.stopPropagation()} />
+		<input
+			type="search"
+			placeholder={w().findTag}
+			aria-label={w().findTag}
+			bind:value={typed}
+			oninput={look}
+			onclick={(event) => event.stopPropagation()}
+		/>
 		{#if chosen.length}<button type="button" onclick={() => route.set({ tag: [] })}>{w().anyTag}</button>{/if}
 		{#each offered as tag (tag)}
-			{#if one}<button type="button" aria-pressed={chosen.includes(tag)} onclick={() => route.set({ tag })}>{escapeControls(tag)}</button>
-			{:else}<label><input type="checkbox" checked={chosen.includes(tag)} onchange={() => toggle(tag)} /><span>{escapeControls(tag)}</span></label>{/if}
+			{#if one}<button type="button" aria-pressed={chosen.includes(tag)} onclick={() => route.set({ tag })}>
+					{escapeControls(tag)}
+				</button>
+			{:else}<label>
+					<input type="checkbox" checked={chosen.includes(tag)} onchange={() => toggle(tag)} /><span>
+						{escapeControls(tag)}
+					</span>
+				</label>{/if}
 		{/each}
 	</Menu>
 {/if}

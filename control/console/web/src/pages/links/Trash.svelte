@@ -27,7 +27,9 @@
 
 	async function read() {
 		busy = true;
-		const answer = await settle(api.GET('/v1/trash', { params: { query: { limit: 100, ...(cursor ? { cursor } : {}) } } }));
+		const answer = await settle(
+			api.GET('/v1/trash', { params: { query: { limit: 100, ...(cursor ? { cursor } : {}) } } }),
+		);
 		links = distinct([...links, ...(answer.data?.links ?? [])]);
 		cursor = answer.data?.next_cursor;
 		error = answer.error;
@@ -36,7 +38,11 @@
 
 	async function restore(link: Trashed) {
 		const path = { domain: link.domain, slug: link.slug };
-		const answer = await settle(api.POST('/v1/links/{domain}/{slug}/restore', { params: { path, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.POST('/v1/links/{domain}/{slug}/restore', {
+				params: { path, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		error = answer.error;
 		if (answer.data) {
 			toasts.show(w().restored(escapeControls(link.slug)));
@@ -56,9 +62,18 @@
 			<div>
 				<strong>{escapeControls(withoutScheme(link.short_url))}</strong>
 				<p class="second clip">{escapeControls(link.title || link.url)}</p>
-				<p class="second">{w().deleted(day(link.deleted_at), who(link.deleted_by, link.deleted_by_name))}{link.purged_at ? ` · ${w().purged(day(link.purged_at))}` : ''}</p>
+				<p class="second">
+					{w().deleted(day(link.deleted_at), who(link.deleted_by, link.deleted_by_name))}{link.purged_at
+						? ` · ${w().purged(day(link.purged_at))}`
+						: ''}
+				</p>
 			</div>
-			{#if session.may('restore-link')}<Button label={`${w().restore} ${escapeControls(link.slug)}`} onclick={() => restore(link)}>{w().restore}</Button>{/if}
+			{#if session.may('restore-link')}<Button
+					label={`${w().restore} ${escapeControls(link.slug)}`}
+					onclick={() => restore(link)}
+				>
+					{w().restore}
+				</Button>{/if}
 		</li>
 	{/each}
 </ul>

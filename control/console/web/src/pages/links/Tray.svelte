@@ -7,9 +7,32 @@
 	import { linksWords as w } from './words';
 
 	/** Actions for the selection. It floats at the bottom, so that the layout does not shift. */
-	let { count, total, all, onall, onverb, onfile, ondone }: { count: number; total: number | undefined; all: boolean; onall: () => void; onverb: (verb: Verb) => void; onfile: (file: File) => Promise<void>; ondone: () => void } = $props();
+	let {
+		count,
+		total,
+		all,
+		onall,
+		onverb,
+		onfile,
+		ondone,
+	}: {
+		count: number;
+		total: number | undefined;
+		all: boolean;
+		onall: () => void;
+		onverb: (verb: Verb) => void;
+		onfile: (file: File) => Promise<void>;
+		ondone: () => void;
+	} = $props();
 
-	const verbs = [['tag', 'tag'], ['pause', 'pause'], ['resume', 'next'], ['end', 'clock'], ['move', 'right'], ['orders', 'chart']] as const;
+	const verbs = [
+		['tag', 'tag'],
+		['pause', 'pause'],
+		['resume', 'next'],
+		['end', 'clock'],
+		['move', 'right'],
+		['orders', 'chart'],
+	] as const;
 </script>
 
 <div class="tray" role="toolbar" aria-label={w().selected(count)} data-foot>
@@ -18,7 +41,9 @@
 	{#if all || count}
 		<div class="verbs">
 			<hr />
-			{#each verbs as [verb, icon] (verb)}<Button kind="bare" {icon} onclick={() => onverb(verb)}>{w().do[verb]}</Button>{/each}
+			{#each verbs as [verb, icon] (verb)}<Button kind="bare" {icon} onclick={() => onverb(verb)}>
+					{w().do[verb]}
+				</Button>{/each}
 			<FileMenu {onfile} />
 			<span class="bad"><Button kind="bare" onclick={() => onverb('delete')}>{w().do.delete}</Button></span>
 		</div>

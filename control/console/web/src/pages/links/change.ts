@@ -27,10 +27,18 @@ export interface Inputs {
 
 export function body(target: Target, verb: Verb, inputs: Inputs): Edit {
 	const filter = Object.fromEntries(Object.entries(target.filter ?? {}).filter(([, value]) => value)) as Filter;
-	const which: Edit = target.filter ? (Object.keys(filter).length ? { links: filter } : { all: true }) : { only: target.named };
+	const which: Edit = target.filter
+		? Object.keys(filter).length
+			? { links: filter }
+			: { all: true }
+		: { only: target.named };
 	switch (verb) {
 		case 'tag':
-			return { ...which, ...(inputs.add.length ? { add: { tags: inputs.add } } : {}), ...(inputs.remove.length ? { remove: { tags: inputs.remove } } : {}) };
+			return {
+				...which,
+				...(inputs.add.length ? { add: { tags: inputs.add } } : {}),
+				...(inputs.remove.length ? { remove: { tags: inputs.remove } } : {}),
+			};
 		case 'pause':
 			return { ...which, set: { state: 'paused' } };
 		case 'resume':
@@ -38,7 +46,9 @@ export function body(target: Target, verb: Verb, inputs: Inputs): Edit {
 		case 'end':
 			return { ...which, set: { not_after: fromField(inputs.end) ?? null } };
 		case 'move':
-			return inputs.from.trim() ? { ...which, move: { from: inputs.from.trim(), to: inputs.to.trim() } } : { ...which, set: { url: complete(inputs.to) } };
+			return inputs.from.trim()
+				? { ...which, move: { from: inputs.from.trim(), to: inputs.to.trim() } }
+				: { ...which, set: { url: complete(inputs.to) } };
 		case 'orders':
 			return { ...which, set: { click_parameter: 'sclid' } };
 		case 'delete':
@@ -62,11 +72,14 @@ async function send(edit: Edit, dry: boolean): Promise<Job> {
 export const preview = (edit: Edit): Promise<Job> => send(edit, true);
 
 /** Applies a preview. Links that have changed since are skipped. */
-export const carryOut = (edit: Edit, shown: Job): Promise<Job> => send(shown.as_of ? { ...edit, as_of: shown.as_of } : edit, false);
+export const carryOut = (edit: Edit, shown: Job): Promise<Job> =>
+	send(shown.as_of ? { ...edit, as_of: shown.as_of } : edit, false);
 
 /** Undoes a change. Links whose same fields were changed again since are skipped. */
 export async function undo(job: { id: string }): Promise<Job> {
-	const { data, error } = await settle(api.POST('/v1/edits/{id}/undo', { params: { path: { id: job.id }, header: { 'Idempotency-Key': onceKey() } } }));
+	const { data, error } = await settle(
+		api.POST('/v1/edits/{id}/undo', { params: { path: { id: job.id }, header: { 'Idempotency-Key': onceKey() } } }),
+	);
 	if (!data) {
 		throw error;
 	}

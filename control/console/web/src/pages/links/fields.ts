@@ -19,7 +19,13 @@ export const fieldName = (field: string): string => names()[field === 'password'
 
 /** Formats a field's value as plain text, whatever its type. */
 export function show(field: string, value: unknown): string {
-	if (value === null || value === undefined || value === '' || value === false || (Array.isArray(value) && value.length === 0)) {
+	if (
+		value === null ||
+		value === undefined ||
+		value === '' ||
+		value === false ||
+		(Array.isArray(value) && value.length === 0)
+	) {
 		return plain().none;
 	}
 	if (value === true) {
@@ -38,7 +44,9 @@ export function show(field: string, value: unknown): string {
 		return listed(value.map((id) => catalog.name(String(id))));
 	}
 	if (field === 'routes' && Array.isArray(value)) {
-		return (value as Schemas['LinkRoute'][]).map((route) => `${conditions(route.when)} → ${escapeControls(route.to)}`).join('; ');
+		return (value as Schemas['LinkRoute'][])
+			.map((route) => `${conditions(route.when)} → ${escapeControls(route.to)}`)
+			.join('; ');
 	}
 	if (field === 'quota' && typeof value === 'object' && 'visits' in value) {
 		return number(Number(value.visits));
@@ -46,7 +54,9 @@ export function show(field: string, value: unknown): string {
 	if (field === 'split' && typeof value === 'object' && 'targets' in value) {
 		const targets = (value as Schemas['Split']).targets ?? [];
 		const sum = targets.reduce((all, target) => all + (target.weight ?? 0), 0);
-		return escapeControls(targets.map((target) => `${percent((target.weight ?? 0) / (sum || 1))} → ${target.url}`).join('; '));
+		return escapeControls(
+			targets.map((target) => `${percent((target.weight ?? 0) / (sum || 1))} → ${target.url}`).join('; '),
+		);
 	}
 	if (field === 'preview' && typeof value === 'object' && 'title' in value) {
 		return escapeControls(String(value.title));
@@ -74,7 +84,16 @@ export function editedIn(field: string, before: unknown, after: unknown): string
 	if (show(field, before) !== show(field, after)) {
 		return '';
 	}
-	const parts = (value: unknown) => (Object.values(value ?? {}).find(Array.isArray) ?? []) as { name?: string; title?: string }[];
+	const parts = (value: unknown) =>
+		(Object.values(value ?? {}).find(Array.isArray) ?? []) as { name?: string; title?: string }[];
 	const was = parts(before).map((part) => JSON.stringify(part));
-	return plain().edited(escapeControls(listed(parts(after).filter((part) => !was.includes(JSON.stringify(part))).flatMap((part) => part.name ?? part.title ?? []))));
+	return plain().edited(
+		escapeControls(
+			listed(
+				parts(after)
+					.filter((part) => !was.includes(JSON.stringify(part)))
+					.flatMap((part) => part.name ?? part.title ?? []),
+			),
+		),
+	);
 }

@@ -8,7 +8,9 @@ const texts = ['q', 'state', 'guard', 'domain', 'host', 'campaign', 'space', 'pe
 
 /** The filter in an address. */
 export function filterOf(query: URLSearchParams): Filter {
-	const filter = Object.fromEntries(texts.flatMap((name) => (query.get(name) ? [[name, query.get(name)]] : []))) as Filter;
+	const filter = Object.fromEntries(
+		texts.flatMap((name) => (query.get(name) ? [[name, query.get(name)]] : [])),
+	) as Filter;
 	const tags = query.getAll('tag').filter(Boolean);
 	return { ...filter, ...(tags.length > 1 ? { tags } : tags.length ? { tag: tags[0] } : {}) };
 }
@@ -32,7 +34,9 @@ const maxPageSize = 1000;
 const maxShortPages = 50;
 
 /** The links without repetitions: while a list changes, two of its pages can have the same link. */
-export const distinct = <T extends { id: string }>(links: T[]): T[] => [...new Map(links.map((link) => [link.id, link])).values()];
+export const distinct = <T extends { id: string }>(links: T[]): T[] => [
+	...new Map(links.map((link) => [link.id, link])).values(),
+];
 
 export class List {
 	links: Link[] = $state.raw([]);
@@ -80,8 +84,15 @@ export class List {
 		const found: Link[] = [];
 		let cursor: string | undefined;
 		do {
-			const query = { ...this.filter, sort: this.order, limit: Math.min(maxPageSize, Math.max(pageSize, this.links.length - found.length)), ...(cursor ? { cursor } : {}) };
-			const { data, error } = await api.GET('/v1/links', { params: { query } }).catch((error: unknown) => ({ data: undefined, error }));
+			const query = {
+				...this.filter,
+				sort: this.order,
+				limit: Math.min(maxPageSize, Math.max(pageSize, this.links.length - found.length)),
+				...(cursor ? { cursor } : {}),
+			};
+			const { data, error } = await api
+				.GET('/v1/links', { params: { query } })
+				.catch((error: unknown) => ({ data: undefined, error }));
 			if (turn !== this.turn) {
 				return;
 			}
@@ -116,7 +127,9 @@ export class List {
 		let cursor = this.cursor;
 		for (let asked = 0; asked < maxShortPages && found.length < pageSize / 2; asked++) {
 			const query = { ...this.filter, sort: this.order, limit: pageSize, ...(cursor ? { cursor } : {}) };
-			const { data, error } = await api.GET('/v1/links', { params: { query } }).catch((error: unknown) => ({ data: undefined, error }));
+			const { data, error } = await api
+				.GET('/v1/links', { params: { query } })
+				.catch((error: unknown) => ({ data: undefined, error }));
 			if (turn !== this.turn) {
 				return;
 			}
@@ -149,7 +162,8 @@ let left: Left | undefined;
 export const rememberList = (now: Left): void => void (left = now);
 
 /** The list to restore when the user comes back. */
-export const restoreList = (key: string): Left | undefined => (left?.key === key && left.list.links.length ? left : undefined);
+export const restoreList = (key: string): Left | undefined =>
+	left?.key === key && left.list.links.length ? left : undefined;
 
 /** The number of all links, without a filter; undefined: the server does not know it. */
 export async function countAll(): Promise<number | undefined> {

@@ -2,7 +2,9 @@ import { api } from '../../api/client';
 import { List } from './list.svelte';
 
 const totals: Record<string, number> = { '': 70, tea: 5, menu: 3 };
-api.GET = (async (_: string, { params }: { params: { query: { q?: string } } }) => ({ data: { links: [], total: totals[params.query.q ?? ''] } })) as unknown as typeof api.GET;
+api.GET = (async (_: string, { params }: { params: { query: { q?: string } } }) => ({
+	data: { links: [], total: totals[params.query.q ?? ''] },
+})) as unknown as typeof api.GET;
 
 // A search is cleared, and another typed before the full list arrives.
 const list = new List();

@@ -13,7 +13,9 @@ export async function matching(filter: Filter, most: number): Promise<Link[]> {
 	const links: Link[] = [];
 	let cursor: string | undefined;
 	do {
-		const { data, error } = await api.GET('/v1/links', { params: { query: { ...filter, limit: Math.min(1000, most - links.length), ...(cursor ? { cursor } : {}) } } });
+		const { data, error } = await api.GET('/v1/links', {
+			params: { query: { ...filter, limit: Math.min(1000, most - links.length), ...(cursor ? { cursor } : {}) } },
+		});
 		if (!data) {
 			throw error;
 		}
@@ -28,7 +30,15 @@ function rowsOf(links: Link[]): (string | number)[][] {
 	const { link, title, leads, tags, state } = w().columns;
 	return [
 		[link, title, leads, tags, state, w().clicksOf, w().earlier],
-		...links.map((l) => [l.short_url, l.title, l.url, (l.tags ?? []).join(', '), condition(l).text, l.clicks?.people ?? '', l.clicks?.before ?? '']),
+		...links.map((l) => [
+			l.short_url,
+			l.title,
+			l.url,
+			(l.tags ?? []).join(', '),
+			condition(l).text,
+			l.clicks?.people ?? '',
+			l.clicks?.before ?? '',
+		]),
 	];
 }
 
@@ -61,7 +71,13 @@ export async function codes(links: Link[]): Promise<Blob> {
 		files.push([names[i] ?? '', await draw(link, lastLook(), posterSize, 'png')]);
 	}
 	const { link, title } = w().columns;
-	return zip([...files, ['links.csv', csv([[w().fileName, title, link], ...links.map((l, i) => [names[i] ?? '', l.title, l.short_url])])]]);
+	return zip([
+		...files,
+		[
+			'links.csv',
+			csv([[w().fileName, title, link], ...links.map((l, i) => [names[i] ?? '', l.title, l.short_url])]),
+		],
+	]);
 }
 
 /** The links' codes on A4 pages to print, twelve on each, with their titles. */

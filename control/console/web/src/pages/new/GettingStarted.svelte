@@ -12,8 +12,12 @@
 	let { onpicture }: { onpicture: (file: File) => void } = $props();
 
 	const ways = $derived([
-		...(session.may('import-links') ? [['/links/import', 'download', w().fromService, w().fromServiceHow] as const] : []),
-		...(session.may('create-live-code') ? [['/groups?new', 'people', w().fromGroup, w().fromGroupHow] as const] : []),
+		...(session.may('import-links')
+			? [['/links/import', 'download', w().fromService, w().fromServiceHow] as const]
+			: []),
+		...(session.may('create-live-code')
+			? [['/groups?new', 'people', w().fromGroup, w().fromGroupHow] as const]
+			: []),
 	]);
 	let busy = $state(false);
 	let error: unknown = $state.raw();
@@ -33,7 +37,10 @@
 		<li>
 			<label>
 				<input
-					type="file" accept="image/*" capture="environment" class="visually-hidden"
+					type="file"
+					accept="image/*"
+					capture="environment"
+					class="visually-hidden"
 					onchange={(event) => {
 						const file = event.currentTarget.files?.[0];
 						if (file) onpicture(file);
@@ -48,7 +55,11 @@
 			<li>
 				<button type="button" disabled={busy} onclick={show}>
 					<span class="way"><Icon name="today" /></span>
-					<span><strong>{w().example}</strong><br /><span class="soft">{busy ? w().exampleBusy : w().exampleHow}</span></span>
+					<span>
+						<strong>{w().example}</strong><br /><span class="soft">
+							{busy ? w().exampleBusy : w().exampleHow}
+						</span>
+					</span>
 					<Icon name="next" />
 				</button>
 			</li>
@@ -66,7 +77,10 @@
 </section>
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#if local}
-	<Note title={w().localOnly}>{#if session.may('put-domain')}{w().localOnlyHow}<a class="way" href="/settings/domains">{w().addDomain}</a>{w().localOnlyEnd}{:else}{w().localOnlyAsk}{/if}</Note>
+	<Note title={w().localOnly}>
+		{#if session.may('put-domain')}{w().localOnlyHow}<a class="way" href="/settings/domains">{w().addDomain}</a>{w()
+				.localOnlyEnd}{:else}{w().localOnlyAsk}{/if}
+	</Note>
 {/if}
 
 <style>

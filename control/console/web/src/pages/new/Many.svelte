@@ -72,15 +72,29 @@
 
 	/** Marks rows as the server answers them, and returns their links. */
 	function mark(sent: Entry[], results: Schemas['BatchResult'][]) {
-		const refused = new Map(results.flatMap((r) => (r.problem ? [[sent[r.row], fieldError(r.problem, 'slug') ?? errorMessage(r.problem)] as const] : [])));
+		const refused = new Map(
+			results.flatMap((r) =>
+				r.problem ? [[sent[r.row], fieldError(r.problem, 'slug') ?? errorMessage(r.problem)] as const] : [],
+			),
+		);
 		left = left.map((row) => (refused.has(row) ? { ...row, refused: refused.get(row) ?? '' } : row));
 		return results.flatMap((r) => (r.link ? [r.link] : []));
 	}
 	/** What would be refused is known before anything is created. */
 	async function look() {
 		const sent = ready.slice(0, batchLimit);
-		const { data } = sent.length ? await settle(api.POST('/v1/links/batch', { headers: { 'Suodi-Dry-Run': 'true' }, body: { links: sent.map(body) as never[] } })) : {};
-		mark(sent, (data?.results ?? []).filter((r) => hasError(r.problem, 'url') || hasError(r.problem, 'slug'))); // the rest may still change
+		const { data } = sent.length
+			? await settle(
+					api.POST('/v1/links/batch', {
+						headers: { 'Suodi-Dry-Run': 'true' },
+						body: { links: sent.map(body) as never[] },
+					}),
+				)
+			: {};
+		mark(
+			sent,
+			(data?.results ?? []).filter((r) => hasError(r.problem, 'url') || hasError(r.problem, 'slug')),
+		); // the rest may still change
 	}
 	void look();
 
@@ -101,7 +115,12 @@
 	}
 
 	async function send(sent: Entry[]) {
-		const result = await settle(api.POST('/v1/links/batch', { headers: { 'Idempotency-Key': onceKey() }, body: { links: sent.map(body) as never[] } }));
+		const result = await settle(
+			api.POST('/v1/links/batch', {
+				headers: { 'Idempotency-Key': onceKey() },
+				body: { links: sent.map(body) as never[] },
+			}),
+		);
 		error = result.data ? undefined : errorMessage(result.error);
 		if (!result.data) {
 			return;
@@ -118,18 +137,40 @@
 {/snippet}
 
 <section>
-	<h1>{left[0]?.channel ? w().channels(left.length) : left.length ? w().title(left.length, ready.length) : w().made(made.length)}</h1>
+	<h1>
+		{left[0]?.channel
+			? w().channels(left.length)
+			: left.length
+				? w().title(left.length, ready.length)
+				: w().made(made.length)}
+	</h1>
 	{#if made.length}
 		<div class="made">
 			{#if left.length}<p class="soft">{w().made(made.length)}</p>{/if}
-			<CopyButton text={made.map((l) => l.short_url).join('\n')} name={w().copyAll} kind={left.length ? 'tool' : 'main'} />
-			{#each ['sheets', 'codes'] as const as file (file)}<Button icon="download" onclick={() => saveFile(file, made)}>{linksWords().file[file]}</Button>{/each}
+			<CopyButton
+				text={made.map((l) => l.short_url).join('\n')}
+				name={w().copyAll}
+				kind={left.length ? 'tool' : 'main'}
+			/>
+			{#each ['sheets', 'codes'] as const as file (file)}<Button
+					icon="download"
+					onclick={() => saveFile(file, made)}
+				>
+					{linksWords().file[file]}
+				</Button>{/each}
 			{#if !left.length}<Button onclick={onend}>{w().another}</Button>{/if}
 		</div>
 		{#if onlyHere(made[0]?.short_url ?? '')}<Note>{n().localOnly}</Note>{/if}
 		<ul>
 			{#each made.slice(0, maxRendered) as link (link.id)}
-				<li><div><strong>{escapeControls(withoutScheme(link.short_url))}</strong><span class="second clip">{escapeControls(link.title || link.url)}</span></div><CopyButton text={link.short_url} kind="bare" alone /></li>
+				<li>
+					<div>
+						<strong>{escapeControls(withoutScheme(link.short_url))}</strong><span class="second clip">
+							{escapeControls(link.title || link.url)}
+						</span>
+					</div>
+					<CopyButton text={link.short_url} kind="bare" alone />
+				</li>
 			{/each}
 		</ul>
 		{@render more(made.length - maxRendered)}
@@ -144,11 +185,32 @@
 				{@const meaning = meaningOf(complete(row.url))}
 				<li>
 					<div>
-						<label>/<input aria-label={w().ending} bind:value={row.slug} placeholder={w().auto} oninput={() => delete row.refused} /></label>
-						<input class="url" aria-label={w().url} bind:value={row.url} oninput={() => delete row.refused} />
+						<label>
+							/<input
+								aria-label={w().ending}
+								bind:value={row.slug}
+								placeholder={w().auto}
+								oninput={() => delete row.refused}
+							/>
+						</label>
+						<input
+							class="url"
+							aria-label={w().url}
+							bind:value={row.url}
+							oninput={() => delete row.refused}
+						/>
 						{#if row.title || row.channel}<span class="second">{row.title || row.channel}</span>{/if}
 						{#if problem}<span class="bad">{problem}</span>
-						{:else if joins(meaning) && session.may('create-live-code')}<Note title={describe(meaning)}>{n().groupHow} <a class="way" target="_blank" href="/groups?{new URLSearchParams({ new: complete(row.url) })}">{n().makeLive}</a></Note>{/if}
+						{:else if joins(meaning) && session.may('create-live-code')}<Note title={describe(meaning)}>
+								{n().groupHow}
+								<a
+									class="way"
+									target="_blank"
+									href="/groups?{new URLSearchParams({ new: complete(row.url) })}"
+								>
+									{n().makeLive}
+								</a>
+							</Note>{/if}
 					</div>
 					<span class={problem ? 'bad' : 'way'}><Icon name={problem ? 'warning' : 'check'} /></span>
 				</li>
@@ -163,7 +225,9 @@
 		</form>
 		{#if error}<Note kind="bad">{error}</Note>{/if}
 		<footer data-foot>
-			<Button kind="main" large {busy} disabled={!ready.length} onclick={create}>{w().create(ready.length)}</Button>
+			<Button kind="main" large {busy} disabled={!ready.length} onclick={create}>
+				{w().create(ready.length)}
+			</Button>
 			<Button kind="bare" large onclick={onend}>{common().cancel}</Button>
 			{#if ready.length < left.length}<p class="second">{w().stays(left.length - ready.length)}</p>{/if}
 		</footer>

@@ -14,15 +14,27 @@
 	const m = $derived(form.more);
 	const only = $derived(session.onlySpaces);
 	/** People who may make links only in some spaces choose one of these. */
-	const places = $derived(only.length ? spaces.options.filter(([name]) => only.includes(name)) : [['', w().noSpace] as [string, string], ...spaces.options]);
-	const offered = $derived(extras.filter((name) => (name !== 'space' || places.length > 1) && (name !== 'template' || templates.options.length || m.template)));
+	const places = $derived(
+		only.length
+			? spaces.options.filter(([name]) => only.includes(name))
+			: [['', w().noSpace] as [string, string], ...spaces.options],
+	);
+	const offered = $derived(
+		extras.filter(
+			(name) =>
+				(name !== 'space' || places.length > 1) &&
+				(name !== 'template' || templates.options.length || m.template),
+		),
+	);
 	let root: HTMLElement | undefined; // once the link is created, there is none
 
 	async function toggle(name: Extra) {
 		form.toggle(name);
 		await network.load(() => import('./MoreFields.svelte'));
 		await new Promise(requestAnimationFrame); // the first time, the fields appear after they are loaded
-		const label = [...(root?.querySelectorAll<HTMLLabelElement>('.fields :is(label, legend)') ?? [])].find((l) => l.innerText.startsWith(w().names[name]));
+		const label = [...(root?.querySelectorAll<HTMLLabelElement>('.fields :is(label, legend)') ?? [])].find((l) =>
+			l.innerText.startsWith(w().names[name]),
+		);
 		(label?.control ?? label?.parentElement?.querySelector('input'))?.focus();
 	}
 	spaces.load();

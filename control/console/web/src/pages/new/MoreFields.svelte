@@ -15,7 +15,11 @@
 	import UTM from './UTM.svelte';
 
 	/** The fields that were opened under "more". */
-	let { form, places, wrong }: { form: Form; places: [string, string][]; wrong: (field: string) => string | undefined } = $props();
+	let {
+		form,
+		places,
+		wrong,
+	}: { form: Form; places: [string, string][]; wrong: (field: string) => string | undefined } = $props();
 
 	const m = $derived(form.more);
 	let now = $state(toField(new Date()));
@@ -26,17 +30,68 @@
 </script>
 
 <div class="fields">
-	{#if form.has('template')}<Choice label={w().names.template} options={[['', w().noSpace], ...templates.options]} bind:value={m.template} />{/if}
-	{#if form.has('tags')}<Tags label={w().names.tags} bind:value={m.tags} placeholder={m.tags.length ? '' : w().tagsHint} />{/if}
-	{#if form.has('title')}<Field label={w().names.title} bind:value={m.title} placeholder={w().titleHint} maxlength={200} />{/if}
-	{#if form.has('space')}<Choice label={w().names.space} options={places} bind:value={() => m.space || (session.onlySpaces[0] ?? ''), (space) => (m.space = space)} />{/if}
-	{#if form.has('not_before')}<Field label={w().names.not_before} bind:value={m.not_before} error={wrong('not_before')} type="datetime-local" min={now} />{/if}
-	{#if form.has('not_after')}<Field label={w().names.not_after} bind:value={m.not_after} error={wrong('not_after')} type="datetime-local" min={now} />{/if}
-	{#if form.has('quota')}<Field label={w().names.quota} bind:value={m.quota} inputmode="numeric" error={wrongQuota(m.quota) ?? wrong('quota')} />{/if}
-	{#if form.has('fallback_url')}<Field label={w().names.fallback_url} bind:value={m.fallback_url} error={wrong('fallback_url')} type="url" inputmode="url" placeholder="https://" help={w().fallback} />{/if}
-	{#if form.has('password')}<Field label={w().names.password} bind:value={form.password} error={wrong('password')} help={w().passwordHint} autocomplete="off" />{/if}
+	{#if form.has('template')}<Choice
+			label={w().names.template}
+			options={[['', w().noSpace], ...templates.options]}
+			bind:value={m.template}
+		/>{/if}
+	{#if form.has('tags')}<Tags
+			label={w().names.tags}
+			bind:value={m.tags}
+			placeholder={m.tags.length ? '' : w().tagsHint}
+		/>{/if}
+	{#if form.has('title')}<Field
+			label={w().names.title}
+			bind:value={m.title}
+			placeholder={w().titleHint}
+			maxlength={200}
+		/>{/if}
+	{#if form.has('space')}<Choice
+			label={w().names.space}
+			options={places}
+			bind:value={() => m.space || (session.onlySpaces[0] ?? ''), (space) => (m.space = space)}
+		/>{/if}
+	{#if form.has('not_before')}<Field
+			label={w().names.not_before}
+			bind:value={m.not_before}
+			error={wrong('not_before')}
+			type="datetime-local"
+			min={now}
+		/>{/if}
+	{#if form.has('not_after')}<Field
+			label={w().names.not_after}
+			bind:value={m.not_after}
+			error={wrong('not_after')}
+			type="datetime-local"
+			min={now}
+		/>{/if}
+	{#if form.has('quota')}<Field
+			label={w().names.quota}
+			bind:value={m.quota}
+			inputmode="numeric"
+			error={wrongQuota(m.quota) ?? wrong('quota')}
+		/>{/if}
+	{#if form.has('fallback_url')}<Field
+			label={w().names.fallback_url}
+			bind:value={m.fallback_url}
+			error={wrong('fallback_url')}
+			type="url"
+			inputmode="url"
+			placeholder="https://"
+			help={w().fallback}
+		/>{/if}
+	{#if form.has('password')}<Field
+			label={w().names.password}
+			bind:value={form.password}
+			error={wrong('password')}
+			help={w().passwordHint}
+			autocomplete="off"
+		/>{/if}
 	{#if form.has('utm')}<UTM bind:value={m.utm} />{/if}
-	{#if form.has('preview')}<Preview bind:value={m.preview} error={wrong('preview.title') ?? wrong('preview.text') ?? wrong('preview.image')} />{/if}
+	{#if form.has('preview')}<Preview
+			bind:value={m.preview}
+			error={wrong('preview.title') ?? wrong('preview.text') ?? wrong('preview.image')}
+		/>{/if}
 	{#if form.has('routes')}<div class="wide"><Routes bind:value={m.routes} error={wrong} /></div>{/if}
 	{#if form.has('split')}<Shares bind:value={m.split} own={complete(form.url)} error={wrong} />{/if}
 	{#if form.has('note')}<div class="wide"><Field label={w().names.note} lines bind:value={m.note} /></div>{/if}

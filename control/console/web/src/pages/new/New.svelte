@@ -55,7 +55,12 @@
 		return wrong && (clash(form.more) ?? wrong);
 	});
 	/** What is wrong stands at its field, if that is open and can show it. */
-	const atField = $derived(urlError || slugFailed || allowFailed || form.more.open.some((extra) => !silent.includes(extra) && hasError(failed, extra)));
+	const atField = $derived(
+		urlError ||
+			slugFailed ||
+			allowFailed ||
+			form.more.open.some((extra) => !silent.includes(extra) && hasError(failed, extra)),
+	);
 	let aside: HTMLElement | undefined = $state();
 	const silent = ['template', 'title', 'tags', 'utm', 'note', 'space'];
 	const others = $derived(catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id));
@@ -106,7 +111,8 @@
 		);
 		busy = false;
 		failed = result.error;
-		moreOpen ||= form.more.open.some((extra) => hasError(failed, extra)) || (first && !!(slugFailed ?? allowFailed)); // and stays open while it is corrected
+		moreOpen ||=
+			form.more.open.some((extra) => hasError(failed, extra)) || (first && !!(slugFailed ?? allowFailed)); // and stays open while it is corrected
 		allowOpen ||= !!allowFailed;
 		if (!result.data) {
 			urlError = fieldError(failed, 'url');
@@ -183,7 +189,10 @@
 		if (file) {
 			void picture(file);
 		} else {
-			form.url = event.dataTransfer?.getData('text/uri-list').split(/\s/)[0] || event.dataTransfer?.getData('text/plain') || form.url;
+			form.url =
+				event.dataTransfer?.getData('text/uri-list').split(/\s/)[0] ||
+				event.dataTransfer?.getData('text/plain') ||
+				form.url;
 		}
 	}
 </script>
@@ -191,7 +200,9 @@
 {#snippet ending()}
 	<div class={['row', { first }]}>
 		<SlugField {form} error={slugFailed} refused={slugFailed !== undefined && statusOf(failed) === 409} />
-		{#if !first}<span class="desk create"><Button kind="main" type="submit" large {busy}>{w().create}</Button></span>{/if}
+		{#if !first}<span class="desk create">
+				<Button kind="main" type="submit" large {busy}>{w().create}</Button>
+			</span>{/if}
 	</div>
 {/snippet}
 
@@ -209,16 +220,28 @@
 
 {#snippet more()}
 	<Fold
-		phone title={moreWords().more} summary={listed((form.more.open.length ? form.more.open : (['not_after', 'quota', 'utm'] as const)).map((e) => (e === 'tags' && form.more.tags.length ? form.more.tags.join(', ') : moreWords().names[e])))}
+		phone
+		title={moreWords().more}
+		summary={listed(
+			(form.more.open.length ? form.more.open : (['not_after', 'quota', 'utm'] as const)).map((e) =>
+				e === 'tags' && form.more.tags.length ? form.more.tags.join(', ') : moreWords().names[e],
+			),
+		)}
 		bind:open={moreOpen}
-	><More {form} wrong={(field) => fieldError(failed, field)} /></Fold>
+	>
+		<More {form} wrong={(field) => fieldError(failed, field)} />
+	</Fold>
 {/snippet}
 
 {#snippet beside()}
 	<aside class:made bind:this={aside}>
 		{#if made}
 			{#if Result}<Result {...made} />{:else}<Recent links={[made.link]} />{/if}
-			{#if session.may('list-links') && !example.shown}<Lazy within load={() => import('./VisitorViews.svelte')} link={made.link} />{/if}
+			{#if session.may('list-links') && !example.shown}<Lazy
+					within
+					load={() => import('./VisitorViews.svelte')}
+					link={made.link}
+				/>{/if}
 		{:else if recent !== undefined}
 			<div class="waiting">
 				<Road kind="half" />
@@ -236,15 +259,33 @@
 
 {#snippet allow()}
 	<section>
-		<div class="head"><h2>{w().allow}</h2><span class="second">{w().allowHint}</span></div>
-		<Tiles label={w().allow} bind:chosen={form.more.allow} all={others} first={['ios', 'android', 'harmonyos', 'desktop', 'browser']} low />
+		<div class="head">
+			<h2>{w().allow}</h2>
+			<span class="second">{w().allowHint}</span>
+		</div>
+		<Tiles
+			label={w().allow}
+			bind:chosen={form.more.allow}
+			all={others}
+			first={['ios', 'android', 'harmonyos', 'desktop', 'browser']}
+			low
+		/>
 		{#if allowFailed}<Note kind="bad">{allowFailed}</Note>{/if}
 	</section>
 {/snippet}
 
 <div class="new" role="presentation" ondragover={(event) => event.preventDefault()} ondrop={drop}>
 	{#if pasted.length}
-		<Lazy within load={() => import('./Many.svelte')} rows={pasted} {form} onend={() => { pasted = []; void list(); }} />
+		<Lazy
+			within
+			load={() => import('./Many.svelte')}
+			rows={pasted}
+			{form}
+			onend={() => {
+				pasted = [];
+				void list();
+			}}
+		/>
 	{:else}
 		<form id="new-link" onsubmit={create} oninput={() => (failed = undefined)}>
 			<div class="part">
@@ -252,18 +293,51 @@
 					<h1 class:first>{first ? w().firstTitle : w().title}</h1>
 					{#if first}<p>{sentences(w().firstHow, session.may('update-link') && w().firstLater)}</p>{/if}
 					{#if session.may('create-kit-use')}<a class="touch" href="/new/templates">{w().templates}</a>{/if}
-					{#if !first && session.may('import-links')}<a class="touch" href="/links/import">{w().imports}</a>{/if}
+					{#if !first && session.may('import-links')}<a class="touch" href="/links/import">
+							{w().imports}
+						</a>{/if}
 				</div>
 				<Field
-					label={w().url} hint={w().urlHint} large={!first} huge={first} bind:value={form.url} bind:input inputmode="url" error={urlError}
-					placeholder={made ? w().urlNext : 'https://'} oninput={() => (urlError = undefined)} onpaste={paste}
+					label={w().url}
+					hint={w().urlHint}
+					large={!first}
+					huge={first}
+					bind:value={form.url}
+					bind:input
+					inputmode="url"
+					error={urlError}
+					placeholder={made ? w().urlNext : 'https://'}
+					oninput={() => (urlError = undefined)}
+					onpaste={paste}
 				>
-					{#if form.url}<span class="phone"><Button kind="bare" icon="close" label={w().clear} onclick={() => { form.url = ''; input?.focus(); }} /></span>{/if}
-					{#if !first}<span class="desk"><PictureButtons icons onpicture={picture} onurl={take} busy={reading} /></span>{/if}
-					{#if first}<span class="desk go"><Button kind="main" type="submit" large {busy}>{w().create}</Button></span>{/if}
+					{#if form.url}<span class="phone">
+							<Button
+								kind="bare"
+								icon="close"
+								label={w().clear}
+								onclick={() => {
+									form.url = '';
+									input?.focus();
+								}}
+							/>
+						</span>{/if}
+					{#if !first}<span class="desk">
+							<PictureButtons icons onpicture={picture} onurl={take} busy={reading} />
+						</span>{/if}
+					{#if first}<span class="desk go">
+							<Button kind="main" type="submit" large {busy}>{w().create}</Button>
+						</span>{/if}
 				</Field>
 				{#if joins(meaning) && session.may('create-live-code')}
-					<Note title={describe(meaning)}>{w().groupHow} <a class="way" href={`/groups?${new URLSearchParams({ new: complete(form.url), made: String(taken) }).toString()}`}>{w().makeLive}</a></Note>
+					<Note title={describe(meaning)}>
+						{w().groupHow}
+						<a
+							class="way"
+							href={`/groups?${new URLSearchParams({ new: complete(form.url), made: String(taken) }).toString()}`}
+						>
+							{w().makeLive}
+						</a>
+					</Note>
 				{/if}
 			</div>
 			<!-- Right behind the URL field, so that few keys lead from it to the new link. -->
@@ -274,18 +348,26 @@
 				{#if failed && !atField}<Note kind="bad">{errorMessage(failed)}</Note>{/if}
 				{#if first}
 					{@render guard()}
-					<Fold title={moreWords().more} summary={w().firstMore} bind:open={moreOpen}>{@render ending()}{@render allow()}<More {form} wrong={(field) => fieldError(failed, field)} /></Fold>
+					<Fold title={moreWords().more} summary={w().firstMore} bind:open={moreOpen}>
+						{@render ending()}{@render allow()}<More {form} wrong={(field) => fieldError(failed, field)} />
+					</Fold>
 				{:else}
 					{#if language.code !== 'zh'}{@render more()}{/if}
 					{@render guard()}
 					<Fold
-						phone title={w().allow} summary={listed(form.more.allow.map((id) => catalog.name(id))) || w().all}
+						phone
+						title={w().allow}
+						summary={listed(form.more.allow.map((id) => catalog.name(id))) || w().all}
 						bind:open={allowOpen}
-					>{@render allow()}</Fold>
+					>
+						{@render allow()}
+					</Fold>
 					{#if language.code === 'zh'}{@render more()}{/if}
 				{/if}
 				{#if form.url.trim()}
-					<div class="foot" data-foot><Button kind="main" type="submit" large {busy}>{w().create}</Button></div>
+					<div class="foot" data-foot>
+						<Button kind="main" type="submit" large {busy}>{w().create}</Button>
+					</div>
 				{/if}
 			</div>
 		</form>

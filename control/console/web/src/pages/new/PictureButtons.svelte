@@ -5,7 +5,12 @@
 
 	/** Takes a photo or chooses a picture. Photos need no camera permission, and work over plain
 	 * HTTP. */
-	let { onpicture, onurl, icons = false, busy = false }: { onpicture: (file: File) => void; onurl: (url: string) => void; icons?: boolean; busy?: boolean } = $props();
+	let {
+		onpicture,
+		onurl,
+		icons = false,
+		busy = false,
+	}: { onpicture: (file: File) => void; onurl: (url: string) => void; icons?: boolean; busy?: boolean } = $props();
 
 	/** Browsers allow the live camera only over HTTPS or from this computer. */
 	const mayScan = window.isSecureContext && 'mediaDevices' in navigator;
@@ -26,7 +31,13 @@
 <input type="file" accept="image/*" capture="environment" hidden bind:this={photo} onchange={chosen} />
 <input type="file" accept="image/*" hidden bind:this={picture} onchange={chosen} data-picture />
 {#if icons}
-	<Button kind="bare" icon="scan" label={mayScan ? w().scan : w().photo} {busy} onclick={() => (mayScan ? (scanning = true) : photo.click())} />
+	<Button
+		kind="bare"
+		icon="scan"
+		label={mayScan ? w().scan : w().photo}
+		{busy}
+		onclick={() => (mayScan ? (scanning = true) : photo.click())}
+	/>
 	<Button kind="bare" icon="picture" label={w().picture} onclick={() => picture.click()} />
 {:else}
 	<div>
@@ -35,11 +46,19 @@
 	</div>
 {/if}
 {#if scanning}
-	<Lazy within load={() => import('./Scan.svelte')}
-			onclose={() => (scanning = false)}
-			onurl={(url) => { scanning = false; onurl(url); }}
-			onpicture={() => { scanning = false; picture.click(); }}
-		/>
+	<Lazy
+		within
+		load={() => import('./Scan.svelte')}
+		onclose={() => (scanning = false)}
+		onurl={(url) => {
+			scanning = false;
+			onurl(url);
+		}}
+		onpicture={() => {
+			scanning = false;
+			picture.click();
+		}}
+	/>
 {/if}
 
 <style>

@@ -14,12 +14,21 @@
 
 {#if links.length}
 	<section>
-		<div class="head"><h2>{w().recent}</h2>{#if counts}<span class="second">{w().today}</span>{/if}</div>
+		<div class="head">
+			<h2>{w().recent}</h2>
+			{#if counts}<span class="second">{w().today}</span>{/if}
+		</div>
 		<ul>
 			{#each links as link (link.id)}
 				<li>
-					<a href={linkPath(link.domain, link.slug)}><strong class="clip">{escapeControls(link.slug)}</strong><span class="soft clip">{escapeControls(link.title || link.url.replace(/^https?:\/\//, ''))}</span></a>
-					{#if counts && link.clicks}<span class="days"><Sparkline values={link.clicks.days ?? []} /></span><strong class="today">{number(link.clicks.days?.at(-1) ?? 0)}</strong>{/if}
+					<a href={linkPath(link.domain, link.slug)}>
+						<strong class="clip">{escapeControls(link.slug)}</strong><span class="soft clip">
+							{escapeControls(link.title || link.url.replace(/^https?:\/\//, ''))}
+						</span>
+					</a>
+					{#if counts && link.clicks}<span class="days">
+							<Sparkline values={link.clicks.days ?? []} />
+						</span><strong class="today">{number(link.clicks.days?.at(-1) ?? 0)}</strong>{/if}
 					<CopyButton text={link.short_url} kind="bare" name={escapeControls(link.slug)} alone />
 				</li>
 			{/each}

@@ -25,14 +25,37 @@
 	const short = $derived(withoutScheme(link.short_url));
 	const mayShare = typeof navigator.share === 'function';
 	/** What most links do not have. */
-	const unusual = $derived((['not_before', 'not_after', 'quota', 'password', 'routes', 'split', 'allow', 'utm', 'preview', 'fallback_url', 'space'] as const).flatMap((field) => {
-		const value = field === 'password' ? link.has_password : link[field];
-		return show(field, value) === show(field, null) ? [] : [labelled(fieldName(field), show(field, value))];
-	}));
-	const unchecked = $derived(session.may('update-domain') && catalog.domains.some((d) => d.name === link.domain && !d.check_destinations));
+	const unusual = $derived(
+		(
+			[
+				'not_before',
+				'not_after',
+				'quota',
+				'password',
+				'routes',
+				'split',
+				'allow',
+				'utm',
+				'preview',
+				'fallback_url',
+				'space',
+			] as const
+		).flatMap((field) => {
+			const value = field === 'password' ? link.has_password : link[field];
+			return show(field, value) === show(field, null) ? [] : [labelled(fieldName(field), show(field, value))];
+		}),
+	);
+	const unchecked = $derived(
+		session.may('update-domain') && catalog.domains.some((d) => d.name === link.domain && !d.check_destinations),
+	);
 
 	async function watch() {
-		const { error } = await settle(api.PATCH('/v1/domains/{domain}', { params: { path: { domain: link.domain }, header: { 'Idempotency-Key': onceKey() } }, body: { check_destinations: true } }));
+		const { error } = await settle(
+			api.PATCH('/v1/domains/{domain}', {
+				params: { path: { domain: link.domain }, header: { 'Idempotency-Key': onceKey() } },
+				body: { check_destinations: true },
+			}),
+		);
 		toasts.show(error ? common().failed(errorMessage(error)) : w().watched);
 		await catalog.read();
 	}
@@ -44,7 +67,10 @@
 			return;
 		}
 		let current = true;
-		draw(link, lastLook(), 1024, 'png').then((picture) => current && (code = URL.createObjectURL(picture)), () => undefined);
+		draw(link, lastLook(), 1024, 'png').then(
+			(picture) => current && (code = URL.createObjectURL(picture)),
+			() => undefined,
+		);
 		return () => {
 			current = false;
 			URL.revokeObjectURL(code);
@@ -57,9 +83,11 @@
 		const { id, domain, slug } = link;
 		gone = '';
 		if (session.may('look-up-destination')) {
-			void settle(api.POST('/v1/links/{domain}/{slug}/lookup', { params: { path: { domain, slug } } })).then(({ data }) => {
-				gone = id === link.id ? (data?.gone ?? '') : gone;
-			});
+			void settle(api.POST('/v1/links/{domain}/{slug}/lookup', { params: { path: { domain, slug } } })).then(
+				({ data }) => {
+					gone = id === link.id ? (data?.gone ?? '') : gone;
+				},
+			);
 		}
 	});
 </script>
@@ -73,30 +101,50 @@
 		<div class="buttons">
 			<CopyButton text={link.short_url} kind="main" />
 			{#if mayShare}
-				<Button icon="share" label={w().share} onclick={() => void navigator.share({ url: link.short_url }).catch(() => undefined)}><span class="wide">{w().share}</span></Button>
+				<Button
+					icon="share"
+					label={w().share}
+					onclick={() => void navigator.share({ url: link.short_url }).catch(() => undefined)}
+				>
+					<span class="wide">{w().share}</span>
+				</Button>
 			{/if}
-			<Button icon="open" label={w().open} href={link.short_url} target="_blank"><span class="wide">{w().open}</span></Button>
+			<Button icon="open" label={w().open} href={link.short_url} target="_blank">
+				<span class="wide">{w().open}</span>
+			</Button>
 		</div>
-		<h2><a href={linkPath(link.domain, link.slug)}>{escapeControls(short.slice(0, short.indexOf('/') + 1))}<wbr />{escapeControls(short.slice(short.indexOf('/') + 1))}</a></h2>
+		<h2>
+			<a href={linkPath(link.domain, link.slug)}>
+				{escapeControls(short.slice(0, short.indexOf('/') + 1))}<wbr />{escapeControls(
+					short.slice(short.indexOf('/') + 1),
+				)}
+			</a>
+		</h2>
 		<p class="to second">{w().to(escapeControls(link.url.replace(/^https?:\/\//, '')))}</p>
-		{#if gone}<div class="unusual"><Note title={/\d/.test(gone) ? w().noPage : w().nobody}>{w().goneHow}</Note></div>{/if}
+		{#if gone}<div class="unusual">
+				<Note title={/\d/.test(gone) ? w().noPage : w().nobody}>{w().goneHow}</Note>
+			</div>{/if}
 		{#if unusual.length}<p class="second unusual">{unusual.join(' · ')}</p>{/if}
-		{#if session.may('link-qr') && !inWeChat}<button type="button" class="way" onclick={() => (styled = true)}>{w().places}</button>{/if}
+		{#if session.may('link-qr') && !inWeChat}<button type="button" class="way" onclick={() => (styled = true)}>
+				{w().places}
+			</button>{/if}
 		{#if unchecked}<button type="button" class="way" onclick={watch}>{w().watch}</button>{/if}
 	</div>
 	{#if session.may('link-qr')}<div class="code">
-		<img src={code || undefined} alt="{w().code}: {escapeControls(short)}" width="164" height="164" />
-		<div>
-			<strong class="phone">{w().code}</strong>
-			{#if inWeChat}
-				<span class="second">{common().hold}</span>
-			{:else}
-				<span class="phone second">PNG, 1024 px</span>
-				<Button kind="bare" icon="download" href={code} download="{link.slug.replaceAll('/', '-')}.png">{w().save}</Button>
-				<Button kind="bare" onclick={() => (styled = true)}>{w().style}</Button>
-			{/if}
-		</div>
-	</div>{/if}
+			<img src={code || undefined} alt="{w().code}: {escapeControls(short)}" width="164" height="164" />
+			<div>
+				<strong class="phone">{w().code}</strong>
+				{#if inWeChat}
+					<span class="second">{common().hold}</span>
+				{:else}
+					<span class="phone second">PNG, 1024 px</span>
+					<Button kind="bare" icon="download" href={code} download="{link.slug.replaceAll('/', '-')}.png">
+						{w().save}
+					</Button>
+					<Button kind="bare" onclick={() => (styled = true)}>{w().style}</Button>
+				{/if}
+			</div>
+		</div>{/if}
 </section>
 {#if styled}
 	<Lazy within load={() => import('../link/Code.svelte')} {link} onclose={() => (styled = false)} />

@@ -9,7 +9,8 @@
 
 	/** Scans with the camera until a code contains a URL. Without a camera, or permission to use it,
 	 * a picture can be chosen instead. */
-	let { onurl, onpicture, onclose }: { onurl: (url: string) => void; onpicture: () => void; onclose: () => void } = $props();
+	let { onurl, onpicture, onclose }: { onurl: (url: string) => void; onpicture: () => void; onclose: () => void } =
+		$props();
 
 	const frameInterval = 400; // ms between two frames
 	let video: HTMLVideoElement | undefined = $state();
@@ -27,7 +28,10 @@
 		let over = false;
 
 		async function look(of: HTMLVideoElement) {
-			const canvas = Object.assign(document.createElement('canvas'), { width: of.videoWidth, height: of.videoHeight });
+			const canvas = Object.assign(document.createElement('canvas'), {
+				width: of.videoWidth,
+				height: of.videoHeight,
+			});
 			canvas.getContext('2d')?.drawImage(of, 0, 0);
 			const frame = await new Promise<Blob | null>((resolve) => canvas.toBlob(resolve, 'image/jpeg', 0.85));
 			const codes = frame && (await read(frame).catch(() => undefined)); // no code, or the server is busy

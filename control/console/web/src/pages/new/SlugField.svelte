@@ -27,7 +27,9 @@
 		}
 		let current = true;
 		const timer = setTimeout(async () => {
-			const { response, error: wrong } = await api.GET('/v1/links/{domain}/{slug}', { params: { path: { domain: at, slug } } }).catch(() => ({ response: undefined, error: undefined }));
+			const { response, error: wrong } = await api
+				.GET('/v1/links/{domain}/{slug}', { params: { path: { domain: at, slug } } })
+				.catch(() => ({ response: undefined, error: undefined }));
 			if (current) {
 				used = response?.status === 200 || isSlugReserved(wrong);
 				free = response?.status === 404 && !used;
@@ -41,14 +43,24 @@
 </script>
 
 {#snippet domains()}
-	<select aria-label={w().domain} value={domain?.name} onchange={(event) => (form.more.domain = event.currentTarget.value)}>
+	<select
+		aria-label={w().domain}
+		value={domain?.name}
+		onchange={(event) => (form.more.domain = event.currentTarget.value)}
+	>
 		{#each catalog.domains as one (one.name)}<option value={one.name}>{host(one)}/</option>{/each}
 	</select>
 {/snippet}
 
 <Field
-	label={w().slug} optional large bind:value={form.slug} placeholder={w().slugAuto} maxlength={128}
-	before={catalog.domains.length > 1 ? undefined : `${host(domain)}/\u2009`} lead={catalog.domains.length > 1 ? domains : undefined}
+	label={w().slug}
+	optional
+	large
+	bind:value={form.slug}
+	placeholder={w().slugAuto}
+	maxlength={128}
+	before={catalog.domains.length > 1 ? undefined : `${host(domain)}/\u2009`}
+	lead={catalog.domains.length > 1 ? domains : undefined}
 	error={taken ? w().taken(other) : error}
 	repair={taken ? () => (form.slug = other) : undefined}
 >

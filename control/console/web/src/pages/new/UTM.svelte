@@ -15,7 +15,11 @@
 	 * same way. */
 	let { value = $bindable() }: { value: UTMValues } = $props();
 
-	const examples = $derived({ source: language.code === 'zh' ? 'wechat' : 'newsletter', medium: language.code === 'zh' ? 'qr' : 'email', campaign: '' });
+	const examples = $derived({
+		source: language.code === 'zh' ? 'wechat' : 'newsletter',
+		medium: language.code === 'zh' ? 'qr' : 'email',
+		campaign: '',
+	});
 	let name = $state('');
 	let error: string | undefined = $state();
 
@@ -41,19 +45,30 @@
 	<legend>{w().names.utm}</legend>
 	{#if templates.utm.length}
 		<div class="sets" role="group" aria-label={w().set}>
-			{#each templates.utm as set (set.name)}<Button onclick={() => use(set)}>{set.title || set.name.slice(utmPrefix.length)}</Button>{/each}
+			{#each templates.utm as set (set.name)}<Button onclick={() => use(set)}>
+					{set.title || set.name.slice(utmPrefix.length)}
+				</Button>{/each}
 		</div>
 	{/if}
 	{#each ['source', 'medium', 'campaign'] as const as part (part)}
 		<div>
-			<Field label={w().utm[part]} bind:value={() => value[part], (text) => (value = { ...value, [part]: text })} placeholder={examples[part]} list="known-{part}" />
+			<Field
+				label={w().utm[part]}
+				bind:value={() => value[part], (text) => (value = { ...value, [part]: text })}
+				placeholder={examples[part]}
+				list="known-{part}"
+			/>
 			<Suggestions id="known-{part}" of="utm_{part}" typed={value[part]} />
 		</div>
 	{/each}
 	<Field label={w().utm.content} bind:value={() => value.content, (content) => (value = { ...value, content })} />
 	{#if session.may('put-template')}
 		<Field label={w().setName} bind:value={name} optional {error} oninput={() => (error = undefined)} />
-		<div class="save"><Button disabled={!name.trim() || !Object.values(value).some((v) => v.trim())} onclick={save}>{w().saveSet}</Button></div>
+		<div class="save">
+			<Button disabled={!name.trim() || !Object.values(value).some((v) => v.trim())} onclick={save}>
+				{w().saveSet}
+			</Button>
+		</div>
 	{/if}
 </fieldset>
 

@@ -11,7 +11,17 @@
 	let { link }: { link: Link } = $props();
 
 	/** Answers that show no page of the link's own. */
-	const closed = ['refused', 'countdown', 'password', 'paused', 'expired', 'banned', 'blocked', 'not-found', 'circular'];
+	const closed = [
+		'refused',
+		'countdown',
+		'password',
+		'paused',
+		'expired',
+		'banned',
+		'blocked',
+		'not-found',
+		'circular',
+	];
 
 	let seen: Seen[] = $state.raw([]);
 	/** The visitor whose explanation is open. */
@@ -29,21 +39,42 @@
 </script>
 
 <section>
-	<div class="head"><h2>{w().what}</h2><span class="second">{w().whatWhy}</span></div>
+	<div class="head">
+		<h2>{w().what}</h2>
+		<span class="second">{w().whatWhy}</span>
+	</div>
 	<ul aria-busy={seen.length === 0}>
 		{#each seen as one (one.visitor.id)}
 			{@const asked = one.answer === 'guided' && one.visitor.id !== 'crawler'}
-			<li><button type="button" disabled={!one.why} onclick={() => (opened = one)}>
-				<span class="view"><VisitorDrawing kind={one.visitor.id === 'crawler' ? 'crawler' : one.visitor.id === 'desktop' && !asked ? 'desktop' : asked ? 'guide' : 'phone'} closed={one.asks.includes('password') || closed.includes(one.answer)} /></span>
-				<span class="glyph"><Glyph id={one.visitor.id} size={22} /></span>
-				<strong>{visitorWords().names[one.visitor.id]}</strong>
-				<span class={asked ? 'asked' : 'soft'}>{tell(one, seen)}</span>
-				<span class="next"><Icon name="next" size={16} /></span>
-			</button></li>
+			<li>
+				<button type="button" disabled={!one.why} onclick={() => (opened = one)}>
+					<span class="view">
+						<VisitorDrawing
+							kind={one.visitor.id === 'crawler'
+								? 'crawler'
+								: one.visitor.id === 'desktop' && !asked
+									? 'desktop'
+									: asked
+										? 'guide'
+										: 'phone'}
+							closed={one.asks.includes('password') || closed.includes(one.answer)}
+						/>
+					</span>
+					<span class="glyph"><Glyph id={one.visitor.id} size={22} /></span>
+					<strong>{visitorWords().names[one.visitor.id]}</strong>
+					<span class={asked ? 'asked' : 'soft'}>{tell(one, seen)}</span>
+					<span class="next"><Icon name="next" size={16} /></span>
+				</button>
+			</li>
 		{/each}
 	</ul>
 </section>
-{#if opened?.why}<Explanation why={opened.why} name={visitorWords().names[opened.visitor.id]} what={tell(opened, seen)} onclose={() => (opened = undefined)} />{/if}
+{#if opened?.why}<Explanation
+		why={opened.why}
+		name={visitorWords().names[opened.visitor.id]}
+		what={tell(opened, seen)}
+		onclose={() => (opened = undefined)}
+	/>{/if}
 
 <style>
 	ul {

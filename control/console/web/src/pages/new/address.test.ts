@@ -1,13 +1,23 @@
 import { complete, flaw, isTable, many, withSchemes } from './address';
 
 const wrong: string[] = [];
-const expect = (what: string, got: unknown, want: unknown) => JSON.stringify(got) === JSON.stringify(want) || wrong.push(`${what}: ${JSON.stringify(got)}, not ${JSON.stringify(want)}`);
+const expect = (what: string, got: unknown, want: unknown) =>
+	JSON.stringify(got) === JSON.stringify(want) ||
+	wrong.push(`${what}: ${JSON.stringify(got)}, not ${JSON.stringify(want)}`);
 
-const table = 'Ending\tAddress\tPrice\tFile\nmenu\texample.org/menu\t1,50\tmenu.pdf\nmap\thttps://example.org/map\t2,50\t';
-expect('a pasted table', withSchemes(table), 'Ending\tAddress\tPrice\tFile\nmenu\thttps://example.org/menu\t1,50\tmenu.pdf\nmap\thttps://example.org/map\t2,50\t');
+const table =
+	'Ending\tAddress\tPrice\tFile\nmenu\texample.org/menu\t1,50\tmenu.pdf\nmap\thttps://example.org/map\t2,50\t';
+expect(
+	'a pasted table',
+	withSchemes(table),
+	'Ending\tAddress\tPrice\tFile\nmenu\thttps://example.org/menu\t1,50\tmenu.pdf\nmap\thttps://example.org/map\t2,50\t',
+);
 for (const [text, want] of [
-	['slug\turl\na\thttps://a.example', true], ['a\thttps://a.example\tTitle\nb\thttps://b.example\t', true],
-	['a\thttps://a.example\nb\thttps://b.example', false], ['https://a.example\nhttps://b.example', false], ['https://a.example\nmagazine\nradio', false],
+	['slug\turl\na\thttps://a.example', true],
+	['a\thttps://a.example\tTitle\nb\thttps://b.example\t', true],
+	['a\thttps://a.example\nb\thttps://b.example', false],
+	['https://a.example\nhttps://b.example', false],
+	['https://a.example\nmagazine\nradio', false],
 ] as const) {
 	expect(text, isTable(text), want);
 }
@@ -24,9 +34,18 @@ for (const [text, ...want] of [
 	[`Spring tea\t${a}\n${b}\tMenu`, [a, 'Spring tea', ''], [b, 'Menu', '']],
 	[`Spring tea\t${a}\t/tea\n/menu\t${b}\t`, [a, 'Spring tea', 'tea'], [b, '', 'menu']],
 ] as const) {
-	expect(text, many(text), want.map(([url, title, slug]) => ({ url, slug, title, channel: '' })));
+	expect(
+		text,
+		many(text),
+		want.map(([url, title, slug]) => ({ url, slug, title, channel: '' })),
+	);
 }
-for (const [text, url] of [['微信小程序', '微信小程序'], ['a.example/tea', 'https://a.example/tea'], ['localhost/tea', 'https://localhost/tea'], ['a，example', 'https://a，example']] as const) {
+for (const [text, url] of [
+	['微信小程序', '微信小程序'],
+	['a.example/tea', 'https://a.example/tea'],
+	['localhost/tea', 'https://localhost/tea'],
+	['a，example', 'https://a，example'],
+] as const) {
 	expect(text, complete(text), url);
 	expect(`whether ${text} is refused`, !!flaw(text), !url.startsWith('https://') || text.includes('，'));
 }

@@ -41,7 +41,9 @@ export function flaw(text: string): { mark: string; after: string } | undefined 
 	if (mark) {
 		return { mark: mark[0], after: authority.slice(0, mark.index) };
 	}
-	return !URL.canParse(url) || (/^https?:/i.test(url) && !/[.:]|^localhost/.test(authority)) ? { mark: '', after: '' } : undefined;
+	return !URL.canParse(url) || (/^https?:/i.test(url) && !/[.:]|^localhost/.test(authority))
+		? { mark: '', after: '' }
+		: undefined;
 }
 
 const hasScheme = (text: string): boolean => /^[a-z][a-z0-9+.-]*:\/\//i.test(text);
@@ -60,7 +62,13 @@ export function withSchemes(table: string): string {
 		const cells = rows.slice(1).flatMap((row) => row[column]?.trim() || []);
 		return cells.some((cell) => cell.includes('/')) && cells.every(looksLikeURL);
 	});
-	return rows.map((row) => row.map((cell, column) => (hasURLs?.[column] && looksLikeURL(cell.trim()) ? complete(cell) : cell)).join('\t')).join('\n');
+	return rows
+		.map((row) =>
+			row
+				.map((cell, column) => (hasURLs?.[column] && looksLikeURL(cell.trim()) ? complete(cell) : cell))
+				.join('\t'),
+		)
+		.join('\n');
 }
 
 /** Parses several lines: URLs, each optionally with a title beside it, and with an ending such as /menu; or one URL,
@@ -68,17 +76,30 @@ export function withSchemes(table: string): string {
 export function many(text: string): Row[] {
 	const lines = rows(text);
 	const [first, ...others] = lines;
-	if (first && others.length && looksLikeURL(first) && !others.some((line) => looksLikeURL(line) || line.split(/\s/).some(hasScheme))) {
+	if (
+		first &&
+		others.length &&
+		looksLikeURL(first) &&
+		!others.some((line) => looksLikeURL(line) || line.split(/\s/).some(hasScheme))
+	) {
 		return others.map((channel) => ({ url: first, slug: '', channel }));
 	}
 	return lines.map((line) => {
-		const cells = line.split(line.includes('\t') ? '\t' : /\s+/).map((c) => c.trim()).filter(Boolean);
+		const cells = line
+			.split(line.includes('\t') ? '\t' : /\s+/)
+			.map((c) => c.trim())
+			.filter(Boolean);
 		const url = cells.find(hasScheme) ?? cells.find(looksLikeURL);
 		if (!url) {
 			return { url: line, slug: '', channel: '' };
 		}
 		const ending = cells.find((cell) => /^\/[^\s/]\S*$/.test(cell)) ?? '';
 		const title = cells.filter((cell) => cell !== url && cell !== ending).join(' ');
-		return { url, slug: ending.slice(1), title: title.replace(/^[\s:：,，;；|–—-]+|[\s:：,，;；|–—-]+$/g, ''), channel: '' };
+		return {
+			url,
+			slug: ending.slice(1),
+			title: title.replace(/^[\s:：,，;；|–—-]+|[\s:：,，;；|–—-]+$/g, ''),
+			channel: '',
+		};
 	});
 }

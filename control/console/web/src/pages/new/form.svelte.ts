@@ -14,7 +14,22 @@ import { filled, type UTMValues } from './utm';
 type NewLink = Schemas['NewLink'];
 
 /** The fields under "more", in the order in which they are shown. */
-export const extras = ['template', 'title', 'tags', 'not_after', 'quota', 'fallback_url', 'password', 'not_before', 'utm', 'preview', 'routes', 'split', 'note', 'space'] as const;
+export const extras = [
+	'template',
+	'title',
+	'tags',
+	'not_after',
+	'quota',
+	'fallback_url',
+	'password',
+	'not_before',
+	'utm',
+	'preview',
+	'routes',
+	'split',
+	'note',
+	'space',
+] as const;
 export type Extra = (typeof extras)[number];
 
 interface Values {
@@ -41,9 +56,23 @@ interface Values {
 }
 
 const empty: Values = {
-	domain: '', guard: [], allow: [], open: [], template: '', title: '', space: '', tags: [], not_before: '', not_after: '', quota: '', fallback_url: '',
+	domain: '',
+	guard: [],
+	allow: [],
+	open: [],
+	template: '',
+	title: '',
+	space: '',
+	tags: [],
+	not_before: '',
+	not_after: '',
+	quota: '',
+	fallback_url: '',
 	utm: { source: '', medium: '', campaign: '', term: '', content: '' },
-	preview: { title: '', text: '', image: '' }, routes: [], split: [], note: '',
+	preview: { title: '', text: '', image: '' },
+	routes: [],
+	split: [],
+	note: '',
 };
 
 const values = 'next link';
@@ -68,9 +97,16 @@ export class Form {
 		this.url = shared ?? draft.url;
 		this.slug = query.get('slug') ?? (shared ? '' : draft.slug);
 		const [domain, title, template, tag] = ['domain', 'title', 'template', 'tag'].map((name) => query.get(name));
-		const given = { ...(domain ? { domain } : {}), ...(title && shared ? { title } : {}), ...(template ? { template } : {}), ...(tag ? { tags: [tag] } : {}) };
+		const given = {
+			...(domain ? { domain } : {}),
+			...(title && shared ? { title } : {}),
+			...(template ? { template } : {}),
+			...(tag ? { tags: [tag] } : {}),
+		};
 		const names = Object.keys(given) as (keyof typeof given)[];
-		this.once = Object.fromEntries(names.map((name) => [name, $state.snapshot(this.more)[name]])) as Partial<Values>;
+		this.once = Object.fromEntries(
+			names.map((name) => [name, $state.snapshot(this.more)[name]]),
+		) as Partial<Values>;
 		Object.assign(this.more, given);
 		this.more.open = [...new Set([...this.more.open, ...names.filter((name) => name !== 'domain')])];
 		this.more.tags = [...new Set(this.more.tags)];
@@ -152,8 +188,17 @@ export class Form {
 			split: { split: m.split.length ? { targets: m.split } : undefined },
 			note: { note: m.note },
 		} as Record<Extra, Partial<NewLink>>;
-		Object.assign(asked, this.sells ? { click_parameter: 'sclid' } : {}, { space: this.ownSpace }, ...m.open.map((name) => extra[name]));
-		return Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== undefined && value !== '' && !(Array.isArray(value) && value.length === 0)));
+		Object.assign(
+			asked,
+			this.sells ? { click_parameter: 'sclid' } : {},
+			{ space: this.ownSpace },
+			...m.open.map((name) => extra[name]),
+		);
+		return Object.fromEntries(
+			Object.entries(asked).filter(
+				([, value]) => value !== undefined && value !== '' && !(Array.isArray(value) && value.length === 0),
+			),
+		);
 	}
 
 	/** Clears the form for the next link, but keeps what was typed after this one was sent. */
@@ -163,7 +208,14 @@ export class Form {
 		this.password = '';
 		const { domain, guard, allow } = this.later;
 		const { tags, open } = $state.snapshot(this.more);
-		this.more = { ...structuredClone(empty), domain, guard, allow, tags, open: open.filter((extra) => extra === 'tags') };
+		this.more = {
+			...structuredClone(empty),
+			domain,
+			guard,
+			allow,
+			tags,
+			open: open.filter((extra) => extra === 'tags'),
+		};
 		this.once = this.once.tags ? { tags: this.once.tags } : {}; // a campaign gets all links until the page is left
 	}
 }

@@ -1,16 +1,30 @@
 import { Form } from './form.svelte';
 
 const told: string[] = [];
-const expect = (what: string, got: unknown, want: unknown) => JSON.stringify(got) === JSON.stringify(want) || told.push(`${what}: ${JSON.stringify(got)}, not ${JSON.stringify(want)}`);
+const expect = (what: string, got: unknown, want: unknown) =>
+	JSON.stringify(got) === JSON.stringify(want) ||
+	told.push(`${what}: ${JSON.stringify(got)}, not ${JSON.stringify(want)}`);
 
 // A campaign's tag is for all links that are made from there, and not for those from other pages.
 localStorage.setItem('next link', JSON.stringify({ domain: 'usual.example', tags: ['mine'], open: ['tags'] }));
 const form = new Form(new URLSearchParams({ tag: 'spring', domain: 'shop.example', template: 'poster' }));
-expect('the form', [form.more.domain, form.more.tags, form.more.open], ['shop.example', ['spring'], ['tags', 'template']]);
+expect(
+	'the form',
+	[form.more.domain, form.more.tags, form.more.open],
+	['shop.example', ['spring'], ['tags', 'template']],
+);
 form.next('', '');
-expect('the next link', [form.more.domain, form.more.tags, form.more.template, form.more.open], ['usual.example', ['spring'], '', ['tags']]);
+expect(
+	'the next link',
+	[form.more.domain, form.more.tags, form.more.template, form.more.open],
+	['usual.example', ['spring'], '', ['tags']],
+);
 expect('a link from elsewhere', new Form(new URLSearchParams()).more.tags, ['mine']);
-expect('a link that sells', new Form(new URLSearchParams({ orders: '1' })).body('https://shop.example/').click_parameter, 'sclid');
+expect(
+	'a link that sells',
+	new Form(new URLSearchParams({ orders: '1' })).body('https://shop.example/').click_parameter,
+	'sclid',
+);
 form.more.tags = ['spring', 'chosen'];
 form.next('', '');
 expect('a tag that was chosen', form.more.tags, ['spring', 'chosen']);

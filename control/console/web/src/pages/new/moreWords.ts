@@ -4,11 +4,26 @@ import { words } from '../../text/language.svelte';
 
 export const moreWords = words({
 	en: {
-		more: 'More', page: 'Make a page with several links',
+		more: 'More',
+		page: 'Make a page with several links',
 		names: {
-			template: 'Template', tags: 'Tags', not_after: 'Ends on', quota: 'Click limit', fallback_url: 'Fallback URL', password: 'Password', not_before: 'Opens at', utm: 'UTM', preview: 'Preview card', title: 'Title', space: 'Space', routes: 'Send some visitors elsewhere', split: 'A/B split', note: 'Note for colleagues',
+			template: 'Template',
+			tags: 'Tags',
+			not_after: 'Ends on',
+			quota: 'Click limit',
+			fallback_url: 'Fallback URL',
+			password: 'Password',
+			not_before: 'Opens at',
+			utm: 'UTM',
+			preview: 'Preview card',
+			title: 'Title',
+			space: 'Space',
+			routes: 'Send some visitors elsewhere',
+			split: 'A/B split',
+			note: 'Note for colleagues',
 		},
-		clash: (apps: string) => `Nobody could open this link: it is limited to ${apps}, but the same visitors are asked to use a browser. Choose each app in only one of the two lists.`,
+		clash: (apps: string) =>
+			`Nobody could open this link: it is limited to ${apps}, but the same visitors are asked to use a browser. Choose each app in only one of the two lists.`,
 		noSpace: 'None',
 		tagsHint: 'Press Enter to add',
 		fallback: 'If empty, visitors are told that the link has ended.',
@@ -20,12 +35,32 @@ export const moreWords = words({
 		setName: 'Preset name',
 		setSaved: (name: string) => `${name} saved for everyone`,
 		setTaken: 'This preset already exists. Use another name.',
-		preview: { title: 'Title', text: 'Text', image: 'Picture (URL)', upload: 'Or choose a picture', look: 'How it looks in a chat' },
+		preview: {
+			title: 'Title',
+			text: 'Text',
+			image: 'Picture (URL)',
+			upload: 'Or choose a picture',
+			look: 'How it looks in a chat',
+		},
 	},
 	zh: {
-		more: '更多', page: '做一个放多条链接的页面',
+		more: '更多',
+		page: '做一个放多条链接的页面',
 		names: {
-			template: '模板', tags: '标签', not_after: '有效期', quota: '访问次数上限', fallback_url: '失效后跳转', password: '密码', not_before: '开放时间', utm: 'UTM 参数', preview: '预览卡片', title: '标题', space: '空间', routes: '分流', split: '按比例分流', note: '给同事的备注',
+			template: '模板',
+			tags: '标签',
+			not_after: '有效期',
+			quota: '访问次数上限',
+			fallback_url: '失效后跳转',
+			password: '密码',
+			not_before: '开放时间',
+			utm: 'UTM 参数',
+			preview: '预览卡片',
+			title: '标题',
+			space: '空间',
+			routes: '分流',
+			split: '按比例分流',
+			note: '给同事的备注',
 		},
 		clash: (apps: string) => `这样谁都打不开：只允许${apps}访问，又提示${apps}里的访客改用浏览器。两处只选一处。`,
 		noSpace: '无',
@@ -45,4 +80,6 @@ export const moreWords = words({
 
 /** Why nobody could open a link: all apps that may are asked to leave; undefined: some could. */
 export const clash = ({ allow, guard }: { allow: string[]; guard: string[] }): string | undefined =>
-	allow.length && allow.every((id) => guard.includes(id)) ? moreWords().clash(listed(allow.map((id) => catalog.name(id)))) : undefined;
+	allow.length && allow.every((id) => guard.includes(id))
+		? moreWords().clash(listed(allow.map((id) => catalog.name(id))))
+		: undefined;

@@ -24,7 +24,9 @@ export async function smaller(file: Blob): Promise<Blob> {
 		draw.drawImage(whole, 0, 0, canvas.width, canvas.height);
 	}
 	whole.close();
-	return new Promise((resolve, reject) => canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('no picture'))), 'image/png'));
+	return new Promise((resolve, reject) =>
+		canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('no picture'))), 'image/png'),
+	);
 }
 
 /** The codes in a picture; undefined: the file is not a picture. Those that cannot become a short link have
@@ -53,4 +55,5 @@ export async function read(file: Blob): Promise<Code[] | undefined> {
 }
 
 /** The picture in pasted or dropped data. */
-export const pictureIn = (data: DataTransfer | null): File | undefined => [...(data?.files ?? [])].find((f) => f.type.startsWith('image/'));
+export const pictureIn = (data: DataTransfer | null): File | undefined =>
+	[...(data?.files ?? [])].find((f) => f.type.startsWith('image/'));

@@ -11,4 +11,5 @@ export function quotaOf(text: string): Schemas['Quota'] | undefined {
 }
 
 /** The error for an invalid limit; undefined: it is valid. */
-export const wrongQuota = (text: string): string | undefined => (/^\d*$/.test(plain(text)) ? undefined : common().notNumber);
+export const wrongQuota = (text: string): string | undefined =>
+	/^\d*$/.test(plain(text)) ? undefined : common().notNumber;

@@ -11,4 +11,6 @@ export const filled = <T extends Record<string, string>>(fields: T): Partial<T> 
 
 /** All fields for a change of a link, which keeps those that are left out; null: none is filled in. */
 export const replaced = <T extends Record<string, string>>(fields: T): Record<string, string | null> | null =>
-	filled(fields) ? Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, value.trim() || null])) : null;
+	filled(fields)
+		? Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, value.trim() || null]))
+		: null;

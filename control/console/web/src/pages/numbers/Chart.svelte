@@ -12,9 +12,17 @@
 	}
 	/** People's clicks as a line, the previous period as a dashed line, and bots as bars below. The
 	 * legend shows the values at the pointer, instead of a tooltip. */
-	let { series, compare, marks = [], bots = true }: { series: Series; compare: boolean; marks?: Mark[]; bots?: boolean } = $props();
+	let {
+		series,
+		compare,
+		marks = [],
+		bots = true,
+	}: { series: Series; compare: boolean; marks?: Mark[]; bots?: boolean } = $props();
 
-	const tall = 196, strip = 26, gap = 12, right = 52;
+	const tall = 196,
+		strip = 26,
+		gap = 12,
+		right = 52;
 	let width = $state(800);
 	let chosen: number | undefined = $state();
 	let asTable = $state(false);
@@ -27,7 +35,9 @@
 	const last = $derived(points.length - 1);
 	/** The number of complete steps. The current one is drawn as a separate ring. */
 	const over = $derived(Date.parse(points[last]?.at ?? '') + long * 60_000 > Date.now() ? last : points.length);
-	const axis = $derived(steps(Math.max(...points.map((p) => p.people), ...(compare ? before.map((p) => p.people) : [0]), 0)));
+	const axis = $derived(
+		steps(Math.max(...points.map((p) => p.people), ...(compare ? before.map((p) => p.people) : [0]), 0)),
+	);
 	const top = $derived(axis.at(-1) ?? 1);
 	const mostBots = $derived(Math.max(1, ...points.map((p) => p.bots)));
 	const inner = $derived(Math.max(100, width - right - 10));
@@ -35,7 +45,8 @@
 	/** The width of a bar. */
 	const wide = $derived(Math.min(8, (0.7 * inner) / points.length));
 	const y = (n: number) => 8 + (tall - 8) * (1 - n / top);
-	const line = (of: Point[]) => of.map((p, i) => `${i ? 'L' : 'M'}${x(i).toFixed(1)} ${y(p.people).toFixed(1)}`).join('');
+	const line = (of: Point[]) =>
+		of.map((p, i) => `${i ? 'L' : 'M'}${x(i).toFixed(1)} ${y(p.people).toFixed(1)}`).join('');
 	/** The marks' texts by step, at most one per step. */
 	const marked = $derived(
 		new Map(
@@ -48,7 +59,11 @@
 
 	const zone = $derived(series.time_zone || 'UTC');
 	function name(at: string, long = false): string {
-		const options: Intl.DateTimeFormatOptions = hours ? { hour: '2-digit', minute: '2-digit' } : long ? { day: 'numeric', month: 'long', weekday: 'long' } : { day: 'numeric', month: 'short' };
+		const options: Intl.DateTimeFormatOptions = hours
+			? { hour: '2-digit', minute: '2-digit' }
+			: long
+				? { day: 'numeric', month: 'long', weekday: 'long' }
+				: { day: 'numeric', month: 'short' };
 		return new Date(at).toLocaleString(language.code === 'zh' ? 'zh-CN' : 'en-GB', { ...options, timeZone: zone });
 	}
 
@@ -59,16 +74,27 @@
 	const named = $derived.by(() => {
 		const room = across(name(points[0]?.at ?? '')) + 10;
 		const every = Math.max(1, Math.ceil(points.length / 5), Math.ceil((1.5 * room) / (x(1) - x(0))));
-		return points.flatMap((_, i) => (i % every === 0 && x(i) + (i ? room / 2 : room) < x(last) - across(lastName) ? [i] : []));
+		return points.flatMap((_, i) =>
+			i % every === 0 && x(i) + (i ? room / 2 : room) < x(last) - across(lastName) ? [i] : [],
+		);
 	});
 
 	function point(event: PointerEvent & { currentTarget: Element }) {
 		const from = event.currentTarget.getBoundingClientRect().left;
-		chosen = Math.max(0, Math.min(points.length - 1, Math.round(((event.clientX - from - 5) / inner) * (points.length - 1))));
+		chosen = Math.max(
+			0,
+			Math.min(points.length - 1, Math.round(((event.clientX - from - 5) / inner) * (points.length - 1))),
+		);
 	}
 
 	function keys(event: KeyboardEvent) {
-		const to = { ArrowLeft: (chosen ?? points.length) - 1, ArrowRight: (chosen ?? -1) + 1, Home: 0, End: points.length - 1, Escape: -1 }[event.key];
+		const to = {
+			ArrowLeft: (chosen ?? points.length) - 1,
+			ArrowRight: (chosen ?? -1) + 1,
+			Home: 0,
+			End: points.length - 1,
+			Escape: -1,
+		}[event.key];
 		if (to !== undefined) {
 			event.preventDefault();
 			chosen = to < 0 && event.key === 'Escape' ? undefined : Math.max(0, Math.min(points.length - 1, to));
@@ -81,39 +107,92 @@
 
 <figure>
 	<figcaption aria-live="polite">
-		{#if read}<strong class="whole">{name(read.at, true)}{chosen === over ? ` (${w().unfinished})` : ''}</strong>{/if}
-		<span><i class="line"></i>{w().now} {#if read}<b>{number(read.people)}</b>{/if}</span>
-		{#if compare}<span><i class="dashed"></i>{w().then} {#if readBefore}<b>{number(readBefore.people)}</b>{/if}</span>{/if}
-		{#if bots}<span><i class="bar"></i>{w().botsShort} {#if read}<b>{number(read.bots)}</b>{/if}</span>{/if}
-		<button type="button" onclick={() => (asTable = !asTable)}><Icon name={asTable ? 'chart' : 'list'} size={16} /><span>{asTable ? w().chart : w().table}</span></button>
+		{#if read}<strong class="whole">
+				{name(read.at, true)}{chosen === over ? ` (${w().unfinished})` : ''}
+			</strong>{/if}
+		<span>
+			<i class="line"></i>{w().now}
+			{#if read}<b>{number(read.people)}</b>{/if}
+		</span>
+		{#if compare}<span>
+				<i class="dashed"></i>{w().then}
+				{#if readBefore}<b>{number(readBefore.people)}</b>{/if}
+			</span>{/if}
+		{#if bots}<span>
+				<i class="bar"></i>{w().botsShort}
+				{#if read}<b>{number(read.bots)}</b>{/if}
+			</span>{/if}
+		<button type="button" onclick={() => (asTable = !asTable)}>
+			<Icon name={asTable ? 'chart' : 'list'} size={16} /><span>{asTable ? w().chart : w().table}</span>
+		</button>
 	</figcaption>
 	{#if asTable}
 		<div class="scroll">
 			<table>
 				<thead><tr><th>{w().when}</th><th>{w().now}</th><th>{w().then}</th><th>{w().botsShort}</th></tr></thead>
 				<tbody>
-					{#each points as p, i (p.at)}<tr><th>{name(p.at)}</th><td>{number(p.people)}</td><td>{number(before[i]?.people ?? 0)}</td><td>{number(p.bots)}</td></tr>{/each}
+					{#each points as p, i (p.at)}<tr>
+							<th>{name(p.at)}</th><td>{number(p.people)}</td><td>
+								{number(before[i]?.people ?? 0)}
+							</td><td>{number(p.bots)}</td>
+						</tr>{/each}
 				</tbody>
 			</table>
 		</div>
 	{:else}
 		<div class="chart" bind:clientWidth={width}>
 			<!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
-			<svg {width} height={tall + gap + strip + 20} role="img" aria-label={w().chartName(points.length)} tabindex="0" onpointermove={point} onpointerdown={point} onpointerleave={() => (chosen = undefined)} onkeydown={keys}>
+			<svg
+				{width}
+				height={tall + gap + strip + 20}
+				role="img"
+				aria-label={w().chartName(points.length)}
+				tabindex="0"
+				onpointermove={point}
+				onpointerdown={point}
+				onpointerleave={() => (chosen = undefined)}
+				onkeydown={keys}
+			>
 				{#each axis as value (value)}
-					<path class="hair" d="M0 {y(value)}H{width - right + 14}" /><text class="value" x={width} y={y(value) + 4}>{short(value)}</text>
+					<path class="hair" d="M0 {y(value)}H{width - right + 14}" /><text
+						class="value"
+						x={width}
+						y={y(value) + 4}
+					>
+						{short(value)}
+					</text>
 				{/each}
-				{#each marked as [i, text] (i)}<path class="mark" d="M{x(i)} 8V{tall}" /><text x={x(i) + (i > points.length / 2 ? -5 : 5)} y="20" text-anchor={i > points.length / 2 ? 'end' : 'start'}>{text}</text>{/each}
-				{#if over > 0}<path class="area" d="{line(points.slice(0, over))}L{x(over - 1)} {tall}L{x(0)} {tall}Z" />{/if}
+				{#each marked as [i, text] (i)}<path class="mark" d="M{x(i)} 8V{tall}" /><text
+						x={x(i) + (i > points.length / 2 ? -5 : 5)}
+						y="20"
+						text-anchor={i > points.length / 2 ? 'end' : 'start'}
+					>
+						{text}
+					</text>{/each}
+				{#if over > 0}<path
+						class="area"
+						d="{line(points.slice(0, over))}L{x(over - 1)} {tall}L{x(0)} {tall}Z"
+					/>{/if}
 				{#if compare}<path class="before" d={line(before.slice(0, over))} />{/if}
 				<path class="now" d={line(points.slice(0, over))} />
 				{#if points[over]}<circle class="ring" cx={x(over)} cy={y(points[over].people)} r="4" />{/if}
 				{#each points as p, i (p.at)}
-					{#if p.bots}<rect class="bots" x={x(i) - wide / 2} width={wide} y={tall + gap + strip * (1 - p.bots / mostBots)} height={(strip * p.bots) / mostBots} />{/if}
+					{#if p.bots}<rect
+							class="bots"
+							x={x(i) - wide / 2}
+							width={wide}
+							y={tall + gap + strip * (1 - p.bots / mostBots)}
+							height={(strip * p.bots) / mostBots}
+						/>{/if}
 				{/each}
-				{#each named as i (i)}<text x={x(i)} y={tall + gap + strip + 16} text-anchor={i ? 'middle' : 'start'}>{name(points[i]?.at ?? '')}</text>{/each}
+				{#each named as i (i)}<text x={x(i)} y={tall + gap + strip + 16} text-anchor={i ? 'middle' : 'start'}>
+						{name(points[i]?.at ?? '')}
+					</text>{/each}
 				<text x={x(last) + 5} y={tall + gap + strip + 16} text-anchor="end">{lastName}</text>
-				{#if read && chosen !== undefined}<path class="upright" d="M{x(chosen)} 8V{tall + gap + strip}" /><circle class="dot" cx={x(chosen)} cy={y(read.people)} r="4" />{/if}
+				{#if read && chosen !== undefined}<path
+						class="upright"
+						d="M{x(chosen)} 8V{tall + gap + strip}"
+					/><circle class="dot" cx={x(chosen)} cy={y(read.people)} r="4" />{/if}
 			</svg>
 		</div>
 	{/if}

@@ -32,7 +32,9 @@
 	 * newer ones replace them. */
 	function join(now: Visit[], before: Visit[]): Visit[] {
 		const known = new Set(now.map((v) => JSON.stringify(v)));
-		return [...now, ...before.filter((v) => !known.has(JSON.stringify(v)))].sort((a, b) => b.at.localeCompare(a.at)).slice(0, shown);
+		return [...now, ...before.filter((v) => !known.has(JSON.stringify(v)))]
+			.sort((a, b) => b.at.localeCompare(a.at))
+			.slice(0, shown);
 	}
 
 	$effect(() => {
@@ -78,15 +80,23 @@
 	<section>
 		<header>
 			<h2>{w().visits}</h2>
-			{#if newest.length}<Button kind="bare" pressed={held} onclick={() => (held = !held)}>{held ? w().goOn : w().hold}</Button>{/if}
+			{#if newest.length}<Button kind="bare" pressed={held} onclick={() => (held = !held)}>
+					{held ? w().goOn : w().hold}
+				</Button>{/if}
 		</header>
 		{#if silent}<Note>{w().silent(silent)}</Note>{/if}
 		<ul>
 			{#each newest as visit, i (i)}
 				<li>
 					<time datetime={visit.at}>{clock(visit.at)}</time>
-					{#if !scope.slug}<a class="clip" href={linkPath(visit.domain, visit.slug)}>{escapeControls(visit.slug)}</a>{/if}
-					<span class="who">{#if visit.platform}<Glyph id={visit.platform} size={18} />{catalog.name(visit.platform)}{/if}{#if visit.bot}<span class="soft">{w().bot}</span>{/if}</span>
+					{#if !scope.slug}<a class="clip" href={linkPath(visit.domain, visit.slug)}>
+							{escapeControls(visit.slug)}
+						</a>{/if}
+					<span class="who">
+						{#if visit.platform}<Glyph id={visit.platform} size={18} />{catalog.name(
+								visit.platform,
+							)}{/if}{#if visit.bot}<span class="soft">{w().bot}</span>{/if}
+					</span>
 					<span class="from soft clip">{from(visit)}</span>
 				</li>
 			{:else}

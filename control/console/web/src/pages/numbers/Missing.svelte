@@ -18,7 +18,10 @@
 	$effect(() =>
 		follow(() => {
 			if (!session.expired) {
-				Promise.all([of('slug', many), of('referrer', 5)]).then((found) => ([asked, from, error] = [...found, undefined]), (failed: unknown) => (error = errorMessage(failed)));
+				Promise.all([of('slug', many), of('referrer', 5)]).then(
+					(found) => ([asked, from, error] = [...found, undefined]),
+					(failed: unknown) => (error = errorMessage(failed)),
+				);
 			}
 		}),
 	);
@@ -31,14 +34,29 @@
 	<ul>
 		{#each asked.values ?? [] as v (`${v.domain ?? ''}/${v.value}`)}
 			<li>
-				<span class="clip">{#if v.linked}<a href={linkPath(v.domain ?? '', v.value)}>{escapeControls(v.value)}</a>{:else}{escapeControls(v.value)}{/if}</span>
+				<span class="clip">
+					{#if v.linked}<a href={linkPath(v.domain ?? '', v.value)}>
+							{escapeControls(v.value)}
+						</a>{:else}{escapeControls(v.value)}{/if}
+				</span>
 				<strong>{number(v.people)}</strong>
-				{#if v.like && session.may('put-domain')}<Button kind="bare" href="/settings">{w().like(v.like)}</Button>
-				{:else if !v.linked && session.may('create-link')}<Button kind="bare" icon="plus" href="/new?{new URLSearchParams({ domain: v.domain ?? '', slug: v.value })}">{w().make}</Button>{/if}
+				{#if v.like && session.may('put-domain')}<Button kind="bare" href="/settings">
+						{w().like(v.like)}
+					</Button>
+				{:else if !v.linked && session.may('create-link')}<Button
+						kind="bare"
+						icon="plus"
+						href="/new?{new URLSearchParams({ domain: v.domain ?? '', slug: v.value })}"
+					>
+						{w().make}
+					</Button>{/if}
 			</li>
 		{:else}<li class="soft">{w().nothing}</li>{/each}
 	</ul>
-	{#if from?.values?.length}<p class="soft">{w().cameFrom} {listed(from.values.map((v) => `${escapeControls(v.value)} (${number(v.people)})`))}</p>{/if}
+	{#if from?.values?.length}<p class="soft">
+			{w().cameFrom}
+			{listed(from.values.map((v) => `${escapeControls(v.value)} (${number(v.people)})`))}
+		</p>{/if}
 {/if}
 
 <style>

@@ -3,7 +3,9 @@
 	let { values, quiet = false }: { values: number[]; quiet?: boolean } = $props();
 
 	const most = $derived(Math.max(1, ...values));
-	const at = $derived(values.map((v, i) => [1 + (i * 94) / Math.max(1, values.length - 1), 18 - (v / most) * 14] as const));
+	const at = $derived(
+		values.map((v, i) => [1 + (i * 94) / Math.max(1, values.length - 1), 18 - (v / most) * 14] as const),
+	);
 	const last = $derived(at.at(-1));
 </script>
 

@@ -8,4 +8,5 @@ export function steps(highest: number): number[] {
 }
 
 /** 8k for 8000. */
-export const short = (n: number): string => (n >= 1e6 ? `${n / 1e6}M` : n >= 1e4 || (n >= 1000 && n % 500 === 0) ? `${n / 1000}k` : String(n));
+export const short = (n: number): string =>
+	n >= 1e6 ? `${n / 1e6}M` : n >= 1e4 || (n >= 1000 && n % 500 === 0) ? `${n / 1000}k` : String(n);

@@ -26,14 +26,21 @@ async function data<T>(answer: Promise<{ data?: T; error?: unknown }>): Promise<
 	return data;
 }
 
-export const totals = (scope: Scope, period: Period): Promise<Totals> => data(api.GET('/v1/stats/totals', { params: { query: { ...scope, ...period } } }));
-export const top = (scope: Scope, period: Period, by: 'referrer' | 'source' | 'slug', limit: number): Promise<Top> => data(api.GET('/v1/stats/top', { params: { query: { ...scope, ...period, by, limit } } }));
+export const totals = (scope: Scope, period: Period): Promise<Totals> =>
+	data(api.GET('/v1/stats/totals', { params: { query: { ...scope, ...period } } }));
+export const top = (scope: Scope, period: Period, by: 'referrer' | 'source' | 'slug', limit: number): Promise<Top> =>
+	data(api.GET('/v1/stats/top', { params: { query: { ...scope, ...period, by, limit } } }));
 
 /** The last two hours by minute, and the two hours before. */
-export const minutes = (scope: Scope): Promise<Series> => data(api.GET('/v1/stats/series', { params: { query: { ...scope, step: 'minute' } } }));
+export const minutes = (scope: Scope): Promise<Series> =>
+	data(api.GET('/v1/stats/series', { params: { query: { ...scope, step: 'minute' } } }));
 /** The newest visits, from the edges' memory. */
 export const visits = ({ domain, slug }: Scope, limit: number): Promise<Schemas['RecentVisitsOutputBody']> =>
-	data(api.GET('/v1/stats/visits', { params: { query: { ...(domain ? { domain } : {}), ...(slug ? { slug } : {}), limit } } }));
+	data(
+		api.GET('/v1/stats/visits', {
+			params: { query: { ...(domain ? { domain } : {}), ...(slug ? { slug } : {}), limit } },
+		}),
+	);
 
 /** The time until a click appears in the figures. */
 const clickDelay = 2_000; // ms

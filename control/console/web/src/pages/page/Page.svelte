@@ -40,10 +40,14 @@
 	let clicks: Record<string, number> = $state.raw({});
 
 	if (path && session.may('get-top-clicks')) {
-		void settle(api.GET('/v1/stats/top', { params: { query: { ...path, by: 'route', limit: 100 } } })).then(({ data }) => (clicks = Object.fromEntries((data?.values ?? []).map((v) => [v.value, v.people]))));
+		void settle(api.GET('/v1/stats/top', { params: { query: { ...path, by: 'route', limit: 100 } } })).then(
+			({ data }) => (clicks = Object.fromEntries((data?.values ?? []).map((v) => [v.value, v.people]))),
+		);
 	}
 	async function read(): Promise<Link | undefined> {
-		const { data, error: wrong } = path ? await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } })) : {};
+		const { data, error: wrong } = path
+			? await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } }))
+			: {};
 		error = wrong;
 		return data;
 	}
@@ -51,7 +55,12 @@
 		if (link) {
 			[base, theirs] = [link, undefined];
 			values = { title: link.title, text: link.page?.text ?? '', url: link.url, slug };
-			buttons = (link.page?.buttons ?? [{ ...blank, title: link.title, url: link.url }]).map((b) => ({ ...blank, ...b, from: toField(b.from), until: toField(b.until) }));
+			buttons = (link.page?.buttons ?? [{ ...blank, title: link.title, url: link.url }]).map((b) => ({
+				...blank,
+				...b,
+				from: toField(b.from),
+				until: toField(b.until),
+			}));
 		}
 	}
 	void read().then(take);
@@ -63,19 +72,54 @@
 		again = save;
 		busy = true;
 		const pictures = buttons.filter((b) => b.picture);
-		const share = (room - new Blob([values.title, values.title, values.text, ...buttons.map((b) => b.title)]).size) / pictures.length;
-		await Promise.all(pictures.filter((b) => b.picture.length > share).map(async (b) => (b.picture = (await shrink(b.picture, share)) || b.picture)));
-		const all: Schemas['Button'][] = buttons.map((b) => ({ id: b.id, title: b.title, url: address(b.url), picture: b.picture, from: fromField(b.from), until: fromField(b.until) }));
-		const body = { title: values.title, url: address(values.url) || (all[0]?.url ?? ''), page: { text: values.text, buttons: all } };
+		const share =
+			(room - new Blob([values.title, values.title, values.text, ...buttons.map((b) => b.title)]).size) /
+			pictures.length;
+		await Promise.all(
+			pictures
+				.filter((b) => b.picture.length > share)
+				.map(async (b) => (b.picture = (await shrink(b.picture, share)) || b.picture)),
+		);
+		const all: Schemas['Button'][] = buttons.map((b) => ({
+			id: b.id,
+			title: b.title,
+			url: address(b.url),
+			picture: b.picture,
+			from: fromField(b.from),
+			until: fromField(b.until),
+		}));
+		const body = {
+			title: values.title,
+			url: address(values.url) || (all[0]?.url ?? ''),
+			page: { text: values.text, buttons: all },
+		};
 		await finish(
 			await (path
 				? change(body)
-				: settle(api.POST('/v1/links', { params: { header: { 'Idempotency-Key': onceKey() } }, body: { ...body, ...(place ? { domain: place } : {}), ...(space ? { space } : {}), ...(values.slug.trim() ? { slug: values.slug.trim() } : {}) } }))),
+				: settle(
+						api.POST('/v1/links', {
+							params: { header: { 'Idempotency-Key': onceKey() } },
+							body: {
+								...body,
+								...(place ? { domain: place } : {}),
+								...(space ? { space } : {}),
+								...(values.slug.trim() ? { slug: values.slug.trim() } : {}),
+							},
+						}),
+					)),
 		);
 	}
 
 	const change = (body: Schemas['LinkPatch']) =>
-		settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path: { domain, slug }, header: { 'Idempotency-Key': onceKey(), 'If-Match': `"${base?.revision}"` } }, body }));
+		settle(
+			api.PATCH('/v1/links/{domain}/{slug}', {
+				params: {
+					path: { domain, slug },
+					header: { 'Idempotency-Key': onceKey(), 'If-Match': `"${base?.revision}"` },
+				},
+				body,
+			}),
+		);
 
 	const redirect = async () => {
 		again = redirect;
@@ -117,44 +161,112 @@
 
 <h1>{w().title}</h1>
 {#if path && !base}{#if error}<Note kind="bad">{errorMessage(error)}</Note>{:else}<Loading />{/if}{:else}
-<form onsubmit={save}>
-	<Field label={w().name} bind:value={values.title} required maxlength={200} error={fieldError(error, 'title')} />
-	<Field label={w().text} bind:value={values.text} optional maxlength={200} error={fieldError(error, 'page.text')} />
-	{#each buttons as b, i (b)}
-		{@const wrong = (field: string) => fieldError(error, `page.buttons[${i}].${field}`)}
-		{@const count = clicks[`button-${b.id}`]}
-		<fieldset>
-			<legend>{b.title || w().button(i + 1)}{#if count} <span class="second">{w().clicks(count)}</span>{/if}</legend>
-			<Field label={w().says} bind:value={b.title} required maxlength={60} error={wrong('title')} />
-			<Field label={w().leads} bind:value={b.url} required placeholder="https://" inputmode="url" error={wrong('url')} />
-			<div class="ways">
-				{#if b.picture}<img src={b.picture} alt="" width="40" height="40" /><Button kind="bare" onclick={() => (b.picture = '')}>{w().without}</Button>{/if}
-				<label>{w().picture}<input type="file" accept="image/*" onchange={(event) => void picture(b, event.currentTarget.files?.[0])} /></label>
-			</div>
-			<div class="two">
-				<Field label={w().from} type="datetime-local" bind:value={b.from} optional error={wrong('from')} />
-				<Field label={w().until} type="datetime-local" bind:value={b.until} optional error={wrong('until')} />
-			</div>
-			<div class="ways">
-				<Button kind="bare" disabled={i === 0} onclick={() => move(i, i - 1)}>{w().up}</Button>
-				<Button kind="bare" disabled={i === buttons.length - 1} onclick={() => move(i, i + 1)}>{w().down}</Button>
-				<Button kind="bare" icon="trash" disabled={buttons.length === 1} onclick={() => buttons.splice(i, 1)}>{w().remove}</Button>
-			</div>
-		</fieldset>
-	{/each}
-	<div><Button icon="plus" disabled={buttons.length >= 30} onclick={() => buttons.push({ ...blank })}>{w().add}</Button></div>
-	<Field label={w().otherwise} bind:value={values.url} optional placeholder={buttons[0]?.url} inputmode="url" error={fieldError(error, 'url')} />
-	{#if !path}<DomainChoice bind:value={place} bind:space /><Field label={w().slug} bind:value={values.slug} optional error={fieldError(error, 'slug')} />{/if}
-	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	{#if theirs}
-		<Theirs lines={[theirs.title, theirs.page?.text ?? '', theirs.url, ...(theirs.page?.buttons ?? []).map((b) => `${b.title} · ${b.url}`)].filter(Boolean)} {busy} onmine={mine} ontheirs={() => take(theirs)} />
-	{:else}
-		<div class="ways">
-			<Button kind="main" type="submit" {busy}>{common().save}</Button>
-			{#if base?.page}<Button kind="bare" onclick={redirect}>{w().redirect}</Button>{/if}
+	<form onsubmit={save}>
+		<Field label={w().name} bind:value={values.title} required maxlength={200} error={fieldError(error, 'title')} />
+		<Field
+			label={w().text}
+			bind:value={values.text}
+			optional
+			maxlength={200}
+			error={fieldError(error, 'page.text')}
+		/>
+		{#each buttons as b, i (b)}
+			{@const wrong = (field: string) => fieldError(error, `page.buttons[${i}].${field}`)}
+			{@const count = clicks[`button-${b.id}`]}
+			<fieldset>
+				<legend>
+					{b.title || w().button(i + 1)}{#if count}
+						<span class="second">{w().clicks(count)}</span>{/if}
+				</legend>
+				<Field label={w().says} bind:value={b.title} required maxlength={60} error={wrong('title')} />
+				<Field
+					label={w().leads}
+					bind:value={b.url}
+					required
+					placeholder="https://"
+					inputmode="url"
+					error={wrong('url')}
+				/>
+				<div class="ways">
+					{#if b.picture}<img src={b.picture} alt="" width="40" height="40" /><Button
+							kind="bare"
+							onclick={() => (b.picture = '')}
+						>
+							{w().without}
+						</Button>{/if}
+					<label>
+						{w().picture}<input
+							type="file"
+							accept="image/*"
+							onchange={(event) => void picture(b, event.currentTarget.files?.[0])}
+						/>
+					</label>
+				</div>
+				<div class="two">
+					<Field label={w().from} type="datetime-local" bind:value={b.from} optional error={wrong('from')} />
+					<Field
+						label={w().until}
+						type="datetime-local"
+						bind:value={b.until}
+						optional
+						error={wrong('until')}
+					/>
+				</div>
+				<div class="ways">
+					<Button kind="bare" disabled={i === 0} onclick={() => move(i, i - 1)}>{w().up}</Button>
+					<Button kind="bare" disabled={i === buttons.length - 1} onclick={() => move(i, i + 1)}>
+						{w().down}
+					</Button>
+					<Button
+						kind="bare"
+						icon="trash"
+						disabled={buttons.length === 1}
+						onclick={() => buttons.splice(i, 1)}
+					>
+						{w().remove}
+					</Button>
+				</div>
+			</fieldset>
+		{/each}
+		<div>
+			<Button icon="plus" disabled={buttons.length >= 30} onclick={() => buttons.push({ ...blank })}>
+				{w().add}
+			</Button>
 		</div>
-	{/if}
-</form>
+		<Field
+			label={w().otherwise}
+			bind:value={values.url}
+			optional
+			placeholder={buttons[0]?.url}
+			inputmode="url"
+			error={fieldError(error, 'url')}
+		/>
+		{#if !path}<DomainChoice bind:value={place} bind:space /><Field
+				label={w().slug}
+				bind:value={values.slug}
+				optional
+				error={fieldError(error, 'slug')}
+			/>{/if}
+		{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
+		{#if theirs}
+			<Theirs
+				lines={[
+					theirs.title,
+					theirs.page?.text ?? '',
+					theirs.url,
+					...(theirs.page?.buttons ?? []).map((b) => `${b.title} · ${b.url}`),
+				].filter(Boolean)}
+				{busy}
+				onmine={mine}
+				ontheirs={() => take(theirs)}
+			/>
+		{:else}
+			<div class="ways">
+				<Button kind="main" type="submit" {busy}>{common().save}</Button>
+				{#if base?.page}<Button kind="bare" onclick={redirect}>{w().redirect}</Button>{/if}
+			</div>
+		{/if}
+	</form>
 {/if}
 
 <style>

@@ -2,7 +2,12 @@
 
 /** Cuts a square out of a picture and returns it as a data URL of at most that many bytes; empty: it cannot be read.
  * sides are those to try, in pixels. */
-export async function shrink(source: string, most: number, sides = [80, 56, 40, 24], types = ['image/webp', 'image/jpeg']): Promise<string> {
+export async function shrink(
+	source: string,
+	most: number,
+	sides = [80, 56, 40, 24],
+	types = ['image/webp', 'image/jpeg'],
+): Promise<string> {
 	const image = new Image();
 	image.src = source;
 	try {
@@ -17,7 +22,17 @@ export async function shrink(source: string, most: number, sides = [80, 56, 40, 
 		if (paper) {
 			paper.fillStyle = '#fff'; // JPEG files are not transparent
 			paper.fillRect(0, 0, side, side);
-			paper.drawImage(image, (image.naturalWidth - cut) / 2, (image.naturalHeight - cut) / 2, cut, cut, 0, 0, side, side);
+			paper.drawImage(
+				image,
+				(image.naturalWidth - cut) / 2,
+				(image.naturalHeight - cut) / 2,
+				cut,
+				cut,
+				0,
+				0,
+				side,
+				side,
+			);
 		}
 		for (const quality of [0.8, 0.5, 0.2]) {
 			const found = types.map((type) => canvas.toDataURL(type, quality)).find((url) => url.length <= most);

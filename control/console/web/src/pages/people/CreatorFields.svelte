@@ -16,5 +16,9 @@
 	}
 </script>
 
-<Choice label={w().invite.template} options={[['', w().invite.noTemplate], ...templates.options]} bind:value={() => value.template ?? '', (template) => set({ template })} />
+<Choice
+	label={w().invite.template}
+	options={[['', w().invite.noTemplate], ...templates.options]}
+	bind:value={() => value.template ?? '', (template) => set({ template })}
+/>
 <Tags label={w().invite.tags} bind:value={() => value.tags ?? [], (tags) => set({ tags })} />

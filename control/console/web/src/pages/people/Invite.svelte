@@ -26,7 +26,9 @@
 	let made: Schemas['NewInvitationBody'] | undefined = $state.raw();
 
 	const options = $derived(places(role, codes));
-	const place = $derived(role.space || options.some(([one]) => one === placeOf(role)) ? placeOf(role) : (options[0]?.[0] ?? ''));
+	const place = $derived(
+		role.space || options.some(([one]) => one === placeOf(role)) ? placeOf(role) : (options[0]?.[0] ?? ''),
+	);
 	/** The role at the place that the form shows, which may be a default that nobody has chosen. */
 	const placed = $derived(place === placeOf(role) ? role : moved(role, place));
 	const wrongName = $derived(fieldError(error, 'name'));
@@ -36,14 +38,23 @@
 		event.preventDefault();
 		busy = true;
 		const { template, tags, ...rest } = placed;
-		const given = role.role === 'creator' ? { ...rest, ...(template ? { template } : {}), ...(tags ? { tags } : {}) } : rest;
+		const given =
+			role.role === 'creator' ? { ...rest, ...(template ? { template } : {}), ...(tags ? { tags } : {}) } : rest;
 		const stored = await shared(given, codes);
 		if (stored.error) {
 			[busy, error] = [false, stored.error];
 			return;
 		}
 		role = stored.role;
-		const answer = await settle(api.POST('/v1/invitations', { body: { ...role, ...(name.trim() ? { name: name.trim() } : {}), ...(address.trim() ? { address: address.trim() } : {}) } }));
+		const answer = await settle(
+			api.POST('/v1/invitations', {
+				body: {
+					...role,
+					...(name.trim() ? { name: name.trim() } : {}),
+					...(address.trim() ? { address: address.trim() } : {}),
+				},
+			}),
+		);
 		busy = false;
 		error = answer.error;
 		if (answer.data) {
@@ -58,19 +69,46 @@
 	<!-- The link that was made does not follow later changes. -->
 	<fieldset class="fields" disabled={made !== undefined}>
 		<h2>{w().invite.title}</h2>
-		<Field label={w().invite.name} bind:value={name} optional maxlength={200} error={wrongName} oninput={() => (error = undefined)} />
-		<Field label={w().invite.address} type="email" bind:value={address} optional maxlength={254} error={wrongAddress} oninput={() => (error = undefined)} />
+		<Field
+			label={w().invite.name}
+			bind:value={name}
+			optional
+			maxlength={200}
+			error={wrongName}
+			oninput={() => (error = undefined)}
+		/>
+		<Field
+			label={w().invite.address}
+			type="email"
+			bind:value={address}
+			optional
+			maxlength={254}
+			error={wrongAddress}
+			oninput={() => (error = undefined)}
+		/>
 		<fieldset>
 			<legend>{w().invite.what}</legend>
 			{#each kinds as kind (kind)}
 				{@const [title, how] = w().invite.kinds[kind]}
 				<label>
-					<input type="radio" name="role" value={kind} checked={role.role === kind} onchange={() => (role = { ...role, role: kind })} />
-					<span><span class:chosen={role.role === kind}>{title}</span><br /><span class="second">{how}</span></span>
+					<input
+						type="radio"
+						name="role"
+						value={kind}
+						checked={role.role === kind}
+						onchange={() => (role = { ...role, role: kind })}
+					/>
+					<span>
+						<span class:chosen={role.role === kind}>{title}</span><br /><span class="second">{how}</span>
+					</span>
 				</label>
 			{/each}
 		</fieldset>
-		{#if options.length > 1}<Choice label={w().invite.where} {options} bind:value={() => place, (to) => (role = moved(role, to))} />{/if}
+		{#if options.length > 1}<Choice
+				label={w().invite.where}
+				{options}
+				bind:value={() => place, (to) => (role = moved(role, to))}
+			/>{/if}
 		<RoleDomain bind:value={() => placed, (to) => (role = to)} />
 		{#if role.role === 'creator'}<CreatorFields bind:value={role} />{/if}
 		{#if error && !wrongName && !wrongAddress}<Note kind="bad">{errorMessage(error)}</Note>{/if}

@@ -57,7 +57,11 @@
 
 	const here = $derived(users ?? []);
 	/** Whoever is signed in with the admin token is not a user, but runs everything all the same. */
-	const all = $derived(session.me?.kind === 'service' && !part ? [{ ...session.me, roles: [{ role: 'owner' }] } as unknown as User, ...here] : here);
+	const all = $derived(
+		session.me?.kind === 'service' && !part
+			? [{ ...session.me, roles: [{ role: 'owner' }] } as unknown as User, ...here]
+			: here,
+	);
 	const names = $derived(Object.fromEntries([...here, ...left].map((user) => [user.id, user.name])));
 
 	catalog.load();
@@ -75,14 +79,18 @@
 	}
 
 	/** The number of somebody's links, with those that colleagues left them. */
-	const linksOf = (id: string): number => left.filter((one) => one.heir === id).reduce((sum, one) => sum + linksOf(one.id), links.person[id] ?? 0);
+	const linksOf = (id: string): number =>
+		left.filter((one) => one.heir === id).reduce((sum, one) => sum + linksOf(one.id), links.person[id] ?? 0);
 
 	async function read() {
 		const mine = ++turn;
 		const q = part.trim() ? { q: part.trim() } : {};
 		const [now, gone, open, sessions, live] = await Promise.all([
-			settle(api.GET('/v1/users', { params: { query: q } })), settle(api.GET('/v1/users', { params: { query: { left: true, limit: 100, ...q } } })),
-			settle(api.GET('/v1/invitations')), settle(api.GET('/v1/sessions')), settle(api.GET('/v1/live-codes')),
+			settle(api.GET('/v1/users', { params: { query: q } })),
+			settle(api.GET('/v1/users', { params: { query: { left: true, limit: 100, ...q } } })),
+			settle(api.GET('/v1/invitations')),
+			settle(api.GET('/v1/sessions')),
+			settle(api.GET('/v1/live-codes')),
 		]);
 		if (mine !== turn) {
 			return;
@@ -104,7 +112,11 @@
 	}
 
 	async function more() {
-		const answer = await settle(api.GET('/v1/users', { params: { query: { ...(cursor ? { cursor } : {}), ...(part.trim() ? { q: part.trim() } : {}) } } }));
+		const answer = await settle(
+			api.GET('/v1/users', {
+				params: { query: { ...(cursor ? { cursor } : {}), ...(part.trim() ? { q: part.trim() } : {}) } },
+			}),
+		);
 		users = [...here, ...(answer.data?.users ?? [])];
 		cursor = answer.data?.next_cursor;
 		error = answer.error;
@@ -123,7 +135,9 @@
 
 	/** Says that the address that somebody has entered is theirs. */
 	async function confirm(user: User) {
-		const answer = await settle(api.PATCH('/v1/users/{id}', { params: { path: { id: user.id } }, body: { address: user.address ?? '' } }));
+		const answer = await settle(
+			api.PATCH('/v1/users/{id}', { params: { path: { id: user.id } }, body: { address: user.address ?? '' } }),
+		);
 		await read();
 		error = answer.error ?? error;
 	}
@@ -143,7 +157,17 @@
 
 	/** Replaces an invitation whose link was lost: links are shown only once. */
 	async function anew(one: Invitation) {
-		const answer = await settle(api.POST('/v1/invitations', { body: one.user ? { user: one.user } : { ...one.role, ...(one.name ? { name: one.name } : {}), ...(one.address ? { address: one.address } : {}) } }));
+		const answer = await settle(
+			api.POST('/v1/invitations', {
+				body: one.user
+					? { user: one.user }
+					: {
+							...one.role,
+							...(one.name ? { name: one.name } : {}),
+							...(one.address ? { address: one.address } : {}),
+						},
+			}),
+		);
 		if (answer.data) {
 			ready = { title: w().invite.ready, how: '', invitation: answer.data };
 			await withdraw(one);
@@ -157,34 +181,69 @@
 	<div>
 		<header>
 			<h2>{w().title}</h2>
-			{#if users}<span class="soft">{w().count(number(all.length) + (cursor ? '+' : ''), spaces.all.length)}</span>{/if}
-			<span class="open"><Button kind="main" icon="plus" onclick={() => (inviting = !inviting)}>{w().invite.title}</Button></span>
+			{#if users}<span class="soft">
+					{w().count(number(all.length) + (cursor ? '+' : ''), spaces.all.length)}
+				</span>{/if}
+			<span class="open">
+				<Button kind="main" icon="plus" onclick={() => (inviting = !inviting)}>{w().invite.title}</Button>
+			</span>
 		</header>
 		{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-		{#if here.length > many || part}<div class="find"><Field label={w().find} type="search" bind:value={part} oninput={() => void read()} /></div>{/if}
+		{#if here.length > many || part}<div class="find">
+				<Field label={w().find} type="search" bind:value={part} oninput={() => void read()} />
+			</div>{/if}
 		{#if users}
 			{#if all.length + left.length}
-				<div class="head second" aria-hidden="true">{#each w().columns as column (column)}<span>{column}</span>{/each}</div>
+				<div class="head second" aria-hidden="true">
+					{#each w().columns as column (column)}<span>{column}</span>{/each}
+				</div>
 				<ul>
 					{#each all as user (user.id)}
-						<Person {user} links={linksOf(user.id)} seen={seen[user.id]} onroles={() => (changed = user)} onagain={() => void again(user)} onconfirm={() => void confirm(user)} onremove={() => (leaving = user)} />
+						<Person
+							{user}
+							links={linksOf(user.id)}
+							seen={seen[user.id]}
+							onroles={() => (changed = user)}
+							onagain={() => void again(user)}
+							onconfirm={() => void confirm(user)}
+							onremove={() => (leaving = user)}
+						/>
 					{/each}
 					{#each part ? [] : invitations as one (one.id)}
 						{@const name = escapeControls(one.name) || w().unnamed}
 						<li>
 							<div class="who">
-								<Initials text={one.name ? [...one.name][0]?.toUpperCase() ?? '' : '?'} away />
-								<div><strong>{one.user ? w().newWay(name) : name}</strong><p class="second">{w().invited(day(one.created_at))}</p></div>
+								<Initials text={one.name ? ([...one.name][0]?.toUpperCase() ?? '') : '?'} away />
+								<div>
+									<strong>{one.user ? w().newWay(name) : name}</strong>
+									<p class="second">{w().invited(day(one.created_at))}</p>
+								</div>
 							</div>
-							<div class="what">{#if one.role}<p>{does(one.role)} <span class="soft">{where(one.role)}</span></p>{/if}<State kind="soon">{w().waiting(daysUntil(one.expires_at))}</State></div>
+							<div class="what">
+								{#if one.role}<p>
+										{does(one.role)} <span class="soft">{where(one.role)}</span>
+									</p>{/if}<State kind="soon">{w().waiting(daysUntil(one.expires_at))}</State>
+							</div>
 							<div class="ways">
-								<Button kind="bare" label={`${w().anew}: ${name}`} onclick={() => anew(one)}>{w().anew}</Button>
-								<Button kind="bare" label={`${w().takeBack}: ${name}`} onclick={() => takeBack(one)}>{w().takeBack}</Button>
+								<Button kind="bare" label={`${w().anew}: ${name}`} onclick={() => anew(one)}>
+									{w().anew}
+								</Button>
+								<Button kind="bare" label={`${w().takeBack}: ${name}`} onclick={() => takeBack(one)}>
+									{w().takeBack}
+								</Button>
 							</div>
 						</li>
 					{/each}
 					{#each left as user (user.id)}
-						<Person {user} links={linksOf(user.id)} heir={names[user.heir ?? '']} onroles={() => undefined} onagain={() => undefined} onconfirm={() => undefined} onremove={() => (leaving = user)} />
+						<Person
+							{user}
+							links={linksOf(user.id)}
+							heir={names[user.heir ?? '']}
+							onroles={() => undefined}
+							onagain={() => undefined}
+							onconfirm={() => undefined}
+							onremove={() => (leaving = user)}
+						/>
 					{/each}
 				</ul>
 				{#if cursor}<Button kind="bare" onclick={more}>{w().more}</Button>{/if}
@@ -202,7 +261,11 @@
 {#if changed}<Roles {codes} user={changed} onsaved={() => void read()} onclose={() => (changed = undefined)} />{/if}
 {#if leaving}
 	{@const user = leaving}
-	<Remove {user} onremoved={() => (user.id === session.me?.id ? void session.signOut() : void read())} onclose={() => (leaving = undefined)} />
+	<Remove
+		{user}
+		onremoved={() => (user.id === session.me?.id ? void session.signOut() : void read())}
+		onclose={() => (leaving = undefined)}
+	/>
 {/if}
 {#if ready}
 	<Dialog open title={ready.title} onclose={() => (ready = undefined)}>

@@ -39,18 +39,33 @@
 		<Initials text={user.initials} away={!!user.left_at} />
 		<div>
 			<strong>{name}</strong>
-			<p class="second">{user.left_at ? w().left(day(user.left_at)) : me ? (service ? w().byToken : w().you) : escapeControls(user.address ?? '')}{#if unsure} · {w().unsure}{/if}</p>
+			<p class="second">
+				{user.left_at
+					? w().left(day(user.left_at))
+					: me
+						? service
+							? w().byToken
+							: w().you
+						: escapeControls(user.address ?? '')}{#if unsure}
+					· {w().unsure}{/if}
+			</p>
 		</div>
 	</div>
 	{#if user.left_at}
 		<p class="what wide soft">{w().cannot(links, escapeControls(heir ?? ''))}</p>
 	{:else}
 		<div class="roles">
-			{#each user.roles ?? [] as role, i (i)}<p><span>{does(role)}</span><span class="soft">{where(role)}{role.from_groups ? ` · ${w().byGroups}` : ''}</span></p>{:else}<p class="soft">{roleWords().nothing}</p>{/each}
+			{#each user.roles ?? [] as role, i (i)}<p>
+					<span>{does(role)}</span><span class="soft">
+						{where(role)}{role.from_groups ? ` · ${w().byGroups}` : ''}
+					</span>
+				</p>{:else}<p class="soft">{roleWords().nothing}</p>{/each}
 		</div>
 		<span class="soft whole seen">{me ? w().now : seen ? moment(seen) : everything ? w().out : ''}</span>
 	{/if}
-	{#if links}<a class="links" href="/links?person={user.id}" aria-label="{number(links)} {w().links}">{number(links)}</a>{:else}<span class="links soft">–</span>{/if}
+	{#if links}<a class="links" href="/links?person={user.id}" aria-label="{number(links)} {w().links}">
+			{number(links)}
+		</a>{:else}<span class="links soft">–</span>{/if}
 	<Menu label={`${common().more}: ${name}`}>
 		{#snippet face()}<Icon name="more" />{/snippet}
 		<a href="/links?person={user.id}"><Icon name="list" />{w().links}</a>

@@ -13,7 +13,9 @@
 	const url = $derived(invitation.url);
 	const until = $derived(day(invitation.expires_at));
 
-	const mail = $derived(`mailto:${encodeURIComponent(invitation.address ?? '')}?subject=${encodeURIComponent(w().invite.subject)}&body=${encodeURIComponent(w().invite.body(url, until))}`);
+	const mail = $derived(
+		`mailto:${encodeURIComponent(invitation.address ?? '')}?subject=${encodeURIComponent(w().invite.subject)}&body=${encodeURIComponent(w().invite.body(url, until))}`,
+	);
 </script>
 
 {#if onlyHere(url)}<Note title={w().invite.local}>{w().invite.localHow}</Note>{/if}

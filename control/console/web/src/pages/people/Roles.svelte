@@ -17,7 +17,12 @@
 	import { peopleWords as w } from './words';
 
 	/** Changes what somebody may do, and where. */
-	let { user, codes, onsaved, onclose }: { user: Schemas['UserBody']; codes: LiveCode[]; onsaved: () => void; onclose: () => void } = $props();
+	let {
+		user,
+		codes,
+		onsaved,
+		onclose,
+	}: { user: Schemas['UserBody']; codes: LiveCode[]; onsaved: () => void; onclose: () => void } = $props();
 
 	let roles: Role[] = $state.raw(untrack(() => user.roles ?? []));
 	/** Whether there is room for one more role at a place. A space has room for one on each domain. */
@@ -40,7 +45,12 @@
 			}
 			set(i, place.role);
 		}
-		const answer = await settle(api.PATCH('/v1/users/{id}', { params: { path: { id: user.id }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(user) } }, body: { roles } }));
+		const answer = await settle(
+			api.PATCH('/v1/users/{id}', {
+				params: { path: { id: user.id }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(user) } },
+				body: { roles },
+			}),
+		);
 		if (answer.data) {
 			toasts.show(w().roles.saved);
 			onsaved();
@@ -49,19 +59,47 @@
 	}
 </script>
 
-<FormDialog title={w().roles.title(escapeControls(user.name))} how={w().roles.how} verb={common().save} done={save} {onclose}>
+<FormDialog
+	title={w().roles.title(escapeControls(user.name))}
+	how={w().roles.how}
+	verb={common().save}
+	done={save}
+	{onclose}
+>
 	{#each roles as role, i (i)}
 		{@const others = roles.filter((_, at) => at !== i)}
 		<div class="role">
-			<Choice label={w().roles.what} options={kinds.map((kind) => [kind, roleWords().does[kind]])} bind:value={() => role.role, (kind) => set(i, as(role, kind as Kind))} />
-			<Choice label={w().roles.where} options={places(role, codes).filter(([place]) => place === placeOf(role) || hasRoom(place, others))} bind:value={() => placeOf(role), (place) => set(i, moved(role, place, others))} />
-			{#if roles.length > 1}<Button kind="bare" icon="close" label={w().roles.drop} onclick={() => (roles = others)} />{/if}
+			<Choice
+				label={w().roles.what}
+				options={kinds.map((kind) => [kind, roleWords().does[kind]])}
+				bind:value={() => role.role, (kind) => set(i, as(role, kind as Kind))}
+			/>
+			<Choice
+				label={w().roles.where}
+				options={places(role, codes).filter(([place]) => place === placeOf(role) || hasRoom(place, others))}
+				bind:value={() => placeOf(role), (place) => set(i, moved(role, place, others))}
+			/>
+			{#if roles.length > 1}<Button
+					kind="bare"
+					icon="close"
+					label={w().roles.drop}
+					onclick={() => (roles = others)}
+				/>{/if}
 		</div>
 		<RoleDomain {others} bind:value={() => role, (to) => set(i, to)} />
 		<p class="second">{w().invite.kinds[role.role][1]}</p>
 		{#if role.role === 'creator'}<CreatorFields bind:value={() => role, (to) => set(i, to)} />{/if}
 	{/each}
-	{#if free[0]}{@const [place] = free[0]}<div><Button kind="bare" icon="plus" onclick={() => (roles = [...roles, moved({ role: 'member' }, place, roles)])}>{w().roles.add}</Button></div>{/if}
+	{#if free[0]}{@const [place] = free[0]}
+		<div>
+			<Button
+				kind="bare"
+				icon="plus"
+				onclick={() => (roles = [...roles, moved({ role: 'member' }, place, roles)])}
+			>
+				{w().roles.add}
+			</Button>
+		</div>{/if}
 </FormDialog>
 
 <style>

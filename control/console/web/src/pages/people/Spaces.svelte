@@ -19,7 +19,11 @@
 	import { peopleWords as w } from './words';
 
 	/** The spaces with their members. */
-	let { users, links, onchange }: { users: Schemas['UserBody'][]; links: Record<string, number>; onchange: () => void } = $props();
+	let {
+		users,
+		links,
+		onchange,
+	}: { users: Schemas['UserBody'][]; links: Record<string, number>; onchange: () => void } = $props();
 
 	/** Members whose initials are shown; the others are counted. */
 	const shown = 5;
@@ -30,7 +34,13 @@
 	let error: unknown = $state.raw();
 
 	/** The spaces whose people the user manages. */
-	const own = $derived(spaces.all.filter(({ name }) => session.may('delete-space') || session.me?.roles?.some((role) => role.role === 'owner' && role.space === name)));
+	const own = $derived(
+		spaces.all.filter(
+			({ name }) =>
+				session.may('delete-space') ||
+				session.me?.roles?.some((role) => role.role === 'owner' && role.space === name),
+		),
+	);
 	const members = (space: Space) => users.filter((user) => user.roles?.some((role) => role.space === space.name));
 
 	function edit(space: Space | null) {
@@ -49,7 +59,11 @@
 	}
 
 	async function remove(space: Space) {
-		const answer = await settle(api.DELETE('/v1/spaces/{name}', { params: { path: { name: space.name }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.DELETE('/v1/spaces/{name}', {
+				params: { path: { name: space.name }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		error = answer.error;
 		await spaces.read();
 		onchange();
@@ -57,44 +71,69 @@
 </script>
 
 {#if own.length || session.may('delete-space')}
-<section>
-	<header>
-		<h2>{w().spaces}</h2>
-		<span class="second">{w().space.how}</span>
-		{#if session.may('delete-space')}<Button kind="bare" icon="plus" onclick={() => edit(null)}>{w().space.add}</Button>{/if}
-	</header>
-	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	<ul>
-		{#each own as space (space.name)}
-			{@const of = members(space)}
-			<li>
-				<strong>{spaces.title(space.name)}</strong>
-				<span class="members">{#each of.slice(0, shown) as user (user.id)}<Initials text={user.initials} />{/each}</span>
-				<span class="second">{of.length ? w().space.people(of.length) : w().space.empty}</span>
-				<a class="number" href="/links?space={space.name}" aria-label="{number(links[space.name] ?? 0)} {w().links}">{number(links[space.name] ?? 0)}</a>
-				<Menu label={`${common().more}: ${spaces.title(space.name)}`}>
-					{#snippet face()}<Icon name="more" />{/snippet}
-					<a href="/links?space={space.name}"><Icon name="list" />{w().links}</a>
-					<button type="button" onclick={() => edit(space)}><Icon name="settings" />{w().space.change}</button>
-					{#if session.may('delete-space')}<button type="button" onclick={() => (gone = space)}><Icon name="trash" />{w().space.remove}</button>{/if}
-				</Menu>
-			</li>
-		{:else}
-			<li class="soft">{w().space.none}</li>
-		{/each}
-	</ul>
-</section>
+	<section>
+		<header>
+			<h2>{w().spaces}</h2>
+			<span class="second">{w().space.how}</span>
+			{#if session.may('delete-space')}<Button kind="bare" icon="plus" onclick={() => edit(null)}>
+					{w().space.add}
+				</Button>{/if}
+		</header>
+		{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
+		<ul>
+			{#each own as space (space.name)}
+				{@const of = members(space)}
+				<li>
+					<strong>{spaces.title(space.name)}</strong>
+					<span class="members">
+						{#each of.slice(0, shown) as user (user.id)}<Initials text={user.initials} />{/each}
+					</span>
+					<span class="second">{of.length ? w().space.people(of.length) : w().space.empty}</span>
+					<a
+						class="number"
+						href="/links?space={space.name}"
+						aria-label="{number(links[space.name] ?? 0)} {w().links}"
+					>
+						{number(links[space.name] ?? 0)}
+					</a>
+					<Menu label={`${common().more}: ${spaces.title(space.name)}`}>
+						{#snippet face()}<Icon name="more" />{/snippet}
+						<a href="/links?space={space.name}"><Icon name="list" />{w().links}</a>
+						<button type="button" onclick={() => edit(space)}>
+							<Icon name="settings" />{w().space.change}
+						</button>
+						{#if session.may('delete-space')}<button type="button" onclick={() => (gone = space)}>
+								<Icon name="trash" />{w().space.remove}
+							</button>{/if}
+					</Menu>
+				</li>
+			{:else}
+				<li class="soft">{w().space.none}</li>
+			{/each}
+		</ul>
+	</section>
 {/if}
 
 {#if edited !== undefined}
 	{@const space = edited}
-	<FormDialog title={space ? w().space.change : w().space.add} how={w().space.how} verb={w().space.save} done={() => save(space)} onclose={() => (edited = undefined)}>
+	<FormDialog
+		title={space ? w().space.change : w().space.add}
+		how={w().space.how}
+		verb={w().space.save}
+		done={() => save(space)}
+		onclose={() => (edited = undefined)}
+	>
 		<Field label={w().space.name} bind:value={title} help={w().space.nameHelp} maxlength={200} />
 	</FormDialog>
 {/if}
 {#if gone}
 	{@const space = gone}
-	<DeleteDialog title={w().space.removeAsk(spaces.title(space.name))} how={w().space.removeHow} onyes={() => remove(space)} onclose={() => (gone = undefined)} />
+	<DeleteDialog
+		title={w().space.removeAsk(spaces.title(space.name))}
+		how={w().space.removeHow}
+		onyes={() => remove(space)}
+		onclose={() => (gone = undefined)}
+	/>
 {/if}
 
 <style>

@@ -10,7 +10,8 @@ import { peopleWords as w } from './words';
 import { roleWords, type Role } from './roles';
 
 /** A live code that is in no space, as the space of a role until that is saved: see shared. */
-export const spaceOf = (code: Pick<LiveCode, 'domain' | 'slug' | 'space'>): string => code.space || `${code.domain}/${code.slug}`;
+export const spaceOf = (code: Pick<LiveCode, 'domain' | 'slug' | 'space'>): string =>
+	code.space || `${code.domain}/${code.slug}`;
 
 /** The place as the value of an option; empty: everywhere. The domain of a role in a space is a choice of its own. */
 export function placeOf(role: Role): string {
@@ -34,7 +35,9 @@ export function onDomain(role: Role, domain: string): Role {
 export function freeDomains(role: Role, others: Role[] = []): string[] {
 	let domains = [role.domain ?? ''];
 	if (role.space) {
-		const owned = ownerRoles().filter((one) => one.space === role.space).map((one) => one.domain ?? '');
+		const owned = ownerRoles()
+			.filter((one) => one.space === role.space)
+			.map((one) => one.domain ?? '');
 		const choices = catalog.domains.length > 1 ? catalog.domains.map(({ name }) => name) : [];
 		domains = managesAll() || owned.includes('') ? ['', ...choices] : owned;
 	}
@@ -54,8 +57,11 @@ export function moved(role: Role, place: string, others: Role[] = []): Role {
 export function places({ role }: Role, codes: LiveCode[]): [string, string][] {
 	const all: [string, string][] = [
 		['', ['member', 'creator'].includes(role) ? roleWords().own : roleWords().everywhere],
-		...codes.filter((code) => !code.space).map((code): [string, string] => [`space/${spaceOf(code)}`, w().roles.code(nameOf(code))]),
-		...spaces.options.map(([name, title]): [string, string] => [`space/${name}`, title]), ...catalog.domains.map(({ name }): [string, string] => [`domain/${name}`, name]),
+		...codes
+			.filter((code) => !code.space)
+			.map((code): [string, string] => [`space/${spaceOf(code)}`, w().roles.code(nameOf(code))]),
+		...spaces.options.map(([name, title]): [string, string] => [`space/${name}`, title]),
+		...catalog.domains.map(({ name }): [string, string] => [`domain/${name}`, name]),
 	];
 	const owned = ownerRoles().map(placeOf);
 	return managesAll() ? all : all.filter(([place]) => owned.includes(place));
@@ -69,6 +75,13 @@ export async function shared(role: Role, codes: LiveCode[]): Promise<{ role: Rol
 	}
 	const { name = '', error } = await spaces.put(nameOf(code));
 	const path = { domain: code.domain, slug: code.slug };
-	const answer = error ? { error } : await settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path, header: { 'Idempotency-Key': onceKey() } }, body: { space: name } }));
+	const answer = error
+		? { error }
+		: await settle(
+				api.PATCH('/v1/links/{domain}/{slug}', {
+					params: { path, header: { 'Idempotency-Key': onceKey() } },
+					body: { space: name },
+				}),
+			);
 	return answer.error ? { role, error: answer.error } : { role: { ...role, space: name } };
 }

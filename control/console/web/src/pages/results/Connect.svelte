@@ -10,13 +10,30 @@
 	import { resultsWords as w } from './words';
 
 	/** How a shop reports orders, and which links brought them. Without links, it says how to choose those that lead there. */
-	let { links, domain, currency, done }: { links: Schemas['Place'][] | undefined; domain?: string | undefined; currency?: string | undefined; done: () => void } = $props();
+	let {
+		links,
+		domain,
+		currency,
+		done,
+	}: {
+		links: Schemas['Place'][] | undefined;
+		domain?: string | undefined;
+		currency?: string | undefined;
+		done: () => void;
+	} = $props();
 
 	catalog.load();
-	const base = $derived(catalog.domains.find((d) => d.name === (domain ?? links?.[0]?.domain))?.base_url ?? catalog.main?.base_url ?? '');
+	const base = $derived(
+		catalog.domains.find((d) => d.name === (domain ?? links?.[0]?.domain))?.base_url ??
+			catalog.main?.base_url ??
+			'',
+	);
 	const steps = $derived<[string, string][]>([
 		[w().allPages, `<script src="${base}/.conversion.js"></${'script'}>`],
-		[w().afterOrder, `<script>suodi({order: '1001', value: 29.90, currency: '${currency || w().currency}'})</${'script'}>`],
+		[
+			w().afterOrder,
+			`<script>suodi({order: '1001', value: 29.90, currency: '${currency || w().currency}'})</${'script'}>`,
+		],
 	]);
 </script>
 
@@ -24,7 +41,8 @@
 	<p class="soft">{w().connectHelp}</p>
 	{#if !links}<a href="/links">{w().choose}</a>{/if}
 	{#if links}<Unlinked {links} />{/if}
-	{#each steps as [title, code] (code)}<p class="title">{title}<CopyButton text={code} alone /></p><pre>{code}</pre>{/each}
+	{#each steps as [title, code] (code)}<p class="title">{title}<CopyButton text={code} alone /></p>
+		<pre>{code}</pre>{/each}
 	<p class="second">{w().confirm}</p>
 	{#if session.may('import-conversions')}<a href="/customers">{w().importOrders}</a>{/if}
 	<a href="/docs#create-conversion" target="_blank">{w().otherWays}</a>

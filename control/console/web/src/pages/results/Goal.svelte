@@ -28,12 +28,24 @@
 	<svg {width} height="50" aria-hidden="true">
 		<clipPath id="{id}-a"><rect width={14 + mine * long} height="50" /></clipPath>
 		<clipPath id="{id}-b"><rect x={14 + mine * long} width={(at - mine) * long} height="50" /></clipPath>
-		<clipPath id="{id}-c"><rect x={14 + at * long} width={width} height="50" /></clipPath>
+		<clipPath id="{id}-c"><rect x={14 + at * long} {width} height="50" /></clipPath>
 		<circle class="dot" cx="5" cy="44" r="5" />
-		<path d={road} clip-path="url(#{id}-a)" /><path class="others" d={road} clip-path="url(#{id}-b)" /><path class="far" d={road} clip-path="url(#{id}-c)" />
+		<path d={road} clip-path="url(#{id}-a)" /><path class="others" d={road} clip-path="url(#{id}-b)" /><path
+			class="far"
+			d={road}
+			clip-path="url(#{id}-c)"
+		/>
 		<circle class={{ far: at < 1 }} cx={width - 9} cy="27" r="6.5" stroke-dasharray="none" />
 	</svg>
-	<p>{#if part !== undefined || at <= near}<b>{number(part ?? goal.reached)}</b>{/if}{#if !close && at - (part === undefined ? 0 : mine) > near}<span style:left="{(100 * at).toFixed(1)}%">{number(goal.reached)}</span>{/if}<strong>{close ? `${number(goal.reached)} / ` : ''}{number(goal.target)}</strong></p>
+	<p>
+		{#if part !== undefined || at <= near}<b>
+				{number(part ?? goal.reached)}
+			</b>{/if}{#if !close && at - (part === undefined ? 0 : mine) > near}<span
+				style:left="{(100 * at).toFixed(1)}%"
+			>
+				{number(goal.reached)}
+			</span>{/if}<strong>{close ? `${number(goal.reached)} / ` : ''}{number(goal.target)}</strong>
+	</p>
 </div>
 
 <style>

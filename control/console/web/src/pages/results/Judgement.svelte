@@ -41,10 +41,18 @@
 	const growth = (now: number, before: number) => (now < 10 * before ? change(now, before) : undefined);
 	const answer = $derived.by(() => {
 		if (goal) {
-			return goal.reached >= goal.target ? w().reached(goal) : goal.over ? w().missed(goal) : goal.on ? w().course(goal) : w().short(goal, r.ends);
+			return goal.reached >= goal.target
+				? w().reached(goal)
+				: goal.over
+					? w().missed(goal)
+					: goal.on
+						? w().course(goal)
+						: w().short(goal, r.ends);
 		}
 		const more = growth(r.now.people, r.before.people);
-		return r.now.people ? w().clicks(r.now.people) + (more ? (more > 0 ? w().more : w().fewer)(percent(Math.abs(more)), than) : '') : w().nothing;
+		return r.now.people
+			? w().clicks(r.now.people) + (more ? (more > 0 ? w().more : w().fewer)(percent(Math.abs(more)), than) : '')
+			: w().nothing;
 	});
 	const own = $derived(!filtered || !goal ? undefined : goal.of === 'orders' ? r.now.orders : r.now.people);
 
@@ -59,13 +67,24 @@
 	/** What the links are sorted by; at first, what the answer is about. Phones have space only for this figure. */
 	let by: Figure | undefined = $state();
 	const main = $derived(sells ? (by ?? (goal?.of === 'orders' ? 'orders' : 'people')) : 'people');
-	const sorted = $derived(links.map((l, i) => ({ l, i, size: sizeOf(l, main, currency) })).sort((x, y) => y.size - x.size));
+	const sorted = $derived(
+		links.map((l, i) => ({ l, i, size: sizeOf(l, main, currency) })).sort((x, y) => y.size - x.size),
+	);
 	const most = $derived(Math.max(0, ...sorted.map((s) => s.size)) || 1);
 	/** Sums by kind, to tell posters from channels. */
-	const kinds = $derived((['poster', 'link', 'group'] as const).map((kind) => {
-		const of = links.filter((l) => l.kind === kind);
-		return { kind, n: of.length, people: of.reduce((n, l) => n + l.people, 0), orders: of.reduce((n, l) => n + l.orders, 0) };
-	}).filter((k) => k.n));
+	const kinds = $derived(
+		(['poster', 'link', 'group'] as const)
+			.map((kind) => {
+				const of = links.filter((l) => l.kind === kind);
+				return {
+					kind,
+					n: of.length,
+					people: of.reduce((n, l) => n + l.people, 0),
+					orders: of.reduce((n, l) => n + l.orders, 0),
+				};
+			})
+			.filter((k) => k.n),
+	);
 	const icons = { link: 'open', poster: 'code', group: 'people' } as const;
 
 	const first = ['os', 'platform', 'country', 'region', 'source', 'referrer', 'weekday'];
@@ -77,20 +96,54 @@
 		document.getElementById('bots')?.scrollIntoView({ block: 'center' });
 	}
 	let showAll = $state(false);
-	const telling = $derived(listsOf(r, filtered).filter((b) => (b.by !== 'bot' || showBots) && b.values?.some((v) => v.value !== none || b.by === 'platform') && (b.by !== 'country' || (b.values?.length ?? 0) > 1)));
-	const breakdowns = $derived(telling.filter((b) => showAll || first.includes(b.by) || b.by === 'bot' || filter[b.by]?.length));
+	const telling = $derived(
+		listsOf(r, filtered).filter(
+			(b) =>
+				(b.by !== 'bot' || showBots) &&
+				b.values?.some((v) => v.value !== none || b.by === 'platform') &&
+				(b.by !== 'country' || (b.values?.length ?? 0) > 1),
+		),
+	);
+	const breakdowns = $derived(
+		telling.filter((b) => showAll || first.includes(b.by) || b.by === 'bot' || filter[b.by]?.length),
+	);
 	/** What the tables show of each value. */
 	let chosen: Figure = $state('people');
 	const measure = $derived(sells ? chosen : 'people');
 	const unplaced = $derived(unplacedIn(r));
 	const measured = (v: Partial<Schemas['Portion']> & { people: number }) => {
 		const [value, orders] = [v.values?.length === 1 ? v.values[0] : undefined, v.orders ?? 0];
-		return measure === 'people' ? number(v.people) : !orders ? '–' : measure === 'orders' ? number(orders) : measure === 'value' ? all(v.values) : measure === 'delay' ? (v.minutes_to_order === undefined ? '–' : w().minutes(v.minutes_to_order)) : !v.people ? '–' : measure === 'rate' ? ((100 * orders) / v.people).toFixed(1) : value ? money({ ...value, amount: value.amount / v.people }, true) : '–';
+		return measure === 'people'
+			? number(v.people)
+			: !orders
+				? '–'
+				: measure === 'orders'
+					? number(orders)
+					: measure === 'value'
+						? all(v.values)
+						: measure === 'delay'
+							? v.minutes_to_order === undefined
+								? '–'
+								: w().minutes(v.minutes_to_order)
+							: !v.people
+								? '–'
+								: measure === 'rate'
+									? ((100 * orders) / v.people).toFixed(1)
+									: value
+										? money({ ...value, amount: value.amount / v.people }, true)
+										: '–';
 	};
 	let wide: string[] = $state([]);
 
 	const point = (d: Schemas['Day']) => ({ at: `${d.day}T10:00:00Z`, people: d.people, bots: d.bots });
-	const series = $derived({ step: 'day', from: r.from, to: r.to, time_zone: r.time_zone, points: (r.days ?? []).map(point), before: (r.days_before ?? []).map(point) });
+	const series = $derived({
+		step: 'day',
+		from: r.from,
+		to: r.to,
+		time_zone: r.time_zone,
+		points: (r.days ?? []).map(point),
+		before: (r.days_before ?? []).map(point),
+	});
 	const busiest = $derived(Math.max(1, ...(r.hours ?? []), ...(r.before.people ? (r.hours_before ?? []) : [])));
 	const best = $derived(Math.max(1, ...(r.hours ?? [])));
 	// svelte-ignore state_referenced_locally
@@ -101,15 +154,42 @@
 
 {#snippet figure(title: string, n: number, before = 0, unconfirmed = 0)}
 	{@const more = growth(n, before)}
-	<div><dt>{title}</dt><dd>{number(n)}</dd><dd class="second">{#if more}<b class:up={more > 0}>{more > 0 ? '+' : ''}{percent(more)}</b>{' · '}{/if}{before ? labelled(than, number(before)) : ''}</dd>{#if unconfirmed}<dd class="second">{#if connect}<button type="button" onclick={connect}>{w().unconfirmed(unconfirmed)}</button>{:else}{w().unconfirmed(unconfirmed)}{/if}</dd>{/if}</div>
+	<div>
+		<dt>{title}</dt>
+		<dd>{number(n)}</dd>
+		<dd class="second">
+			{#if more}<b class:up={more > 0}>{more > 0 ? '+' : ''}{percent(more)}</b>{' · '}{/if}{before
+				? labelled(than, number(before))
+				: ''}
+		</dd>
+		{#if unconfirmed}<dd class="second">
+				{#if connect}<button type="button" onclick={connect}>
+						{w().unconfirmed(unconfirmed)}
+					</button>{:else}{w().unconfirmed(unconfirmed)}{/if}
+			</dd>{/if}
+	</div>
 {/snippet}
 {#snippet column(of: Figure, text: string, desk = false)}
-	<th class={{ desk }} aria-sort={main === of ? 'descending' : undefined}>{#if sells}<button type="button" onclick={() => (by = main !== of ? of : of === 'people' ? 'orders' : 'people')}>{text}{main === of ? ' ↓' : ''}</button>{:else}{text}{/if}</th>
+	<th class={{ desk }} aria-sort={main === of ? 'descending' : undefined}>
+		{#if sells}<button
+				type="button"
+				onclick={() => (by = main !== of ? of : of === 'people' ? 'orders' : 'people')}
+			>
+				{text}{main === of ? ' ↓' : ''}
+			</button>{:else}{text}{/if}
+	</th>
 {/snippet}
 
 <section class="answer">
 	<h2>{answer}</h2>
-	{#if goal}<p class="soft">{sentences(w().soFar(goal), !goal.on && !!goal.early && !r.starts && w().tooEarly, !goal.on && !!goal.daily && w().needs(goal.daily, goal.of))}</p><Goal {goal} part={own} />{/if}
+	{#if goal}<p class="soft">
+			{sentences(
+				w().soFar(goal),
+				!goal.on && !!goal.early && !r.starts && w().tooEarly,
+				!goal.on && !!goal.daily && w().needs(goal.daily, goal.of),
+			)}
+		</p>
+		<Goal {goal} part={own} />{/if}
 	{#if r.starts}<p class="soft">{w().untilStart(day(r.starts))}</p>{/if}
 	{#if r.steps?.length && !shared}<a class="way" href="#next" target="_self">{w().things(r.steps.length)}</a>{/if}
 </section>
@@ -117,102 +197,304 @@
 <dl class="keys">
 	{#if sells}
 		{@render figure(w().orders, r.now.orders, r.before.orders, r.now.unconfirmed)}
-		{#if priced}<div><dt>{w().value}</dt><dd>{all(r.now.values)}</dd><dd class="second">{r.before.values?.length ? labelled(than, all(r.before.values)) : ''}</dd></div>{/if}
-		{#if r.now.values?.length === 1 && r.now.values[0] && r.now.people && (r.name || one)}<!-- of everything, many orders came from no click --><div><dt>{w().perClick}</dt><dd>{money({ ...r.now.values[0], amount: r.now.values[0].amount / r.now.people }, true)}</dd></div>{/if}
+		{#if priced}<div>
+				<dt>{w().value}</dt>
+				<dd>{all(r.now.values)}</dd>
+				<dd class="second">{r.before.values?.length ? labelled(than, all(r.before.values)) : ''}</dd>
+			</div>{/if}
+		{#if r.now.values?.length === 1 && r.now.values[0] && r.now.people && (r.name || one)}<!-- of everything, many orders came from no click -->
+			<div>
+				<dt>{w().perClick}</dt>
+				<dd>{money({ ...r.now.values[0], amount: r.now.values[0].amount / r.now.people }, true)}</dd>
+			</div>{/if}
 	{/if}
 	{@render figure(w().people, r.now.people, r.before.people)}
 	{#if r.now.visitors && hidesVisitors(r)}
-		{#if !shared}<div><dt>{r.days?.length === 1 ? w().visitors : w().average}</dt><dd class="soft">{number(r.now.visitors)}</dd><dd class="second">{w().hints.visitors_hidden?.[0]}</dd></div>{/if}
-	{:else if r.now.visitors || !r.now.people}{@render figure(r.days?.length === 1 ? w().visitors : w().average, r.now.visitors ?? 0, r.before.visitors)}{/if}
-	{#if connect && (sells || !goal)}<div><dt>{w().shop}</dt><dd class="second"><button type="button" onclick={connect}>{w().connect}</button></dd></div>{/if}
-	{#if r.imported_clicks}<div><dt>{w().imported}</dt><dd class="soft">{number(r.imported_clicks)}</dd><dd class="second">{w().importedHelp}</dd></div>{/if}
-	{#if r.minutes_to_order !== undefined}<div><dt>{w().delay}</dt><dd>{w().minutes(r.minutes_to_order)}</dd><dd class="second">{w().half}</dd></div>{/if}
-	{#if !shared}<div class="end"><dt>{w().bots}</dt><dd class="soft">{number(r.now.bots)}</dd>{#if r.now.bots}<dd class="second"><button type="button" class="touch" aria-pressed={showBots} onclick={toggleBots}>{w().whichBots}</button></dd>{/if}</div>{/if}
+		{#if !shared}<div>
+				<dt>{r.days?.length === 1 ? w().visitors : w().average}</dt>
+				<dd class="soft">{number(r.now.visitors)}</dd>
+				<dd class="second">{w().hints.visitors_hidden?.[0]}</dd>
+			</div>{/if}
+	{:else if r.now.visitors || !r.now.people}{@render figure(
+			r.days?.length === 1 ? w().visitors : w().average,
+			r.now.visitors ?? 0,
+			r.before.visitors,
+		)}{/if}
+	{#if connect && (sells || !goal)}<div>
+			<dt>{w().shop}</dt>
+			<dd class="second"><button type="button" onclick={connect}>{w().connect}</button></dd>
+		</div>{/if}
+	{#if r.imported_clicks}<div>
+			<dt>{w().imported}</dt>
+			<dd class="soft">{number(r.imported_clicks)}</dd>
+			<dd class="second">{w().importedHelp}</dd>
+		</div>{/if}
+	{#if r.minutes_to_order !== undefined}<div>
+			<dt>{w().delay}</dt>
+			<dd>{w().minutes(r.minutes_to_order)}</dd>
+			<dd class="second">{w().half}</dd>
+		</div>{/if}
+	{#if !shared}<div class="end">
+			<dt>{w().bots}</dt>
+			<dd class="soft">{number(r.now.bots)}</dd>
+			{#if r.now.bots}<dd class="second">
+					<button type="button" class="touch" aria-pressed={showBots} onclick={toggleBots}>
+						{w().whichBots}
+					</button>
+				</dd>{/if}
+		</div>{/if}
 </dl>
 
-<div class="columns" class:one><div>
-	{#if !one}<section class="brought">
-		<table class={sells ? (main === 'people' ? 'clicked' : 'sold') : undefined}>
-			<thead><tr><th>{w().brought}</th>{#if sells}{@render column('orders', w().orders)}{#if priced}{@render column('value', w().value, true)}{/if}{/if}{@render column('people', w().people)}{#if sells}{@render column('rate', w().rate, true)}{/if}</tr></thead>
-			<tbody>
-				{#each sorted.slice(0, shown) as { l, i, size } (`${l.domain}/${l.slug}/${i}`)}
-					{@const key = shared ? String(i) : `${l.domain}/${l.slug}`}
-					<tr class:soft={!l.people && !l.orders}>
-						<th>
-							<i class="bar" style:width="{(100 * size) / most}%"></i>
-							<button type="button" disabled={shared && !l.orders} aria-expanded={shared && !l.orders ? undefined : open === key} onclick={() => (open = open === key ? undefined : key)}><Icon name={icons[l.kind]} size={16} /><span class="clip">{escapeControls(l.title) || w().untitled(i + 1)}</span>{#if l.state !== 'live'}<small class={{ bad: l.state === 'broken' }}>{l.opens ? w().opens(day(l.opens)) : w().states[l.state]}</small>{/if}{#if l.unconfirmed}<small class="desk">{w().unconfirmed(l.unconfirmed)}</small>{/if}</button>
-						</th>
-						{#if sells}<td><b>{number(l.orders)}</b></td>{#if priced}<td class="desk">{all(l.values)}</td>{/if}{/if}
-						<td>{number(l.people)}</td>
-						{#if sells}<td class="desk">{l.orders && l.people ? ((100 * l.orders) / l.people).toFixed(1) : '–'}</td>{/if}
-					</tr>
-					{#if open === key}
-						<tr class="open"><td colspan="5"><div>
-							{#if l.days && l.days.length > 1}<Sparkline values={l.days} />{/if}
-							{#if sells}<span class="second phone">{main === 'people' ? w().orders : w().people}<br />{number(main === 'people' ? l.orders : l.people)}</span>{/if}
-							{#if l.values?.length}<span class="second">{w().value}<br />{all(l.values)}</span>{/if}
-							{#if l.minutes_to_order !== undefined}<span class="second">{w().delay}<br />{w().minutes(l.minutes_to_order)}</span>{/if}
-							{#if l.values?.length === 1 && l.values[0] && l.people}<span class="second">{w().perClick}<br />{money({ ...l.values[0], amount: l.values[0].amount / l.people }, true)}</span>{/if}
-							{#if !shared}<span class="clip">{escapeControls(key)}</span>{#if r.name}<Button kind="bare" onclick={() => choose?.('link', key)}>{filter.link ? w().everybody : w().onlyThis}</Button>{:else}<Button kind="bare" href="/results?{new URLSearchParams({ link: key })}">{w().onlyThis}</Button>{/if}<Button href={linkPath(l.domain, l.slug)}>{w().openLink}</Button>{/if}
-						</div></td></tr>
-					{/if}
+<div class="columns" class:one>
+	<div>
+		{#if !one}<section class="brought">
+				<table class={sells ? (main === 'people' ? 'clicked' : 'sold') : undefined}>
+					<thead>
+						<tr>
+							<th>{w().brought}</th>{#if sells}{@render column(
+									'orders',
+									w().orders,
+								)}{#if priced}{@render column('value', w().value, true)}{/if}{/if}{@render column(
+								'people',
+								w().people,
+							)}{#if sells}{@render column('rate', w().rate, true)}{/if}
+						</tr>
+					</thead>
+					<tbody>
+						{#each sorted.slice(0, shown) as { l, i, size } (`${l.domain}/${l.slug}/${i}`)}
+							{@const key = shared ? String(i) : `${l.domain}/${l.slug}`}
+							<tr class:soft={!l.people && !l.orders}>
+								<th>
+									<i class="bar" style:width="{(100 * size) / most}%"></i>
+									<button
+										type="button"
+										disabled={shared && !l.orders}
+										aria-expanded={shared && !l.orders ? undefined : open === key}
+										onclick={() => (open = open === key ? undefined : key)}
+									>
+										<Icon name={icons[l.kind]} size={16} /><span class="clip">
+											{escapeControls(l.title) || w().untitled(i + 1)}
+										</span>{#if l.state !== 'live'}<small class={{ bad: l.state === 'broken' }}>
+												{l.opens ? w().opens(day(l.opens)) : w().states[l.state]}
+											</small>{/if}{#if l.unconfirmed}<small class="desk">
+												{w().unconfirmed(l.unconfirmed)}
+											</small>{/if}
+									</button>
+								</th>
+								{#if sells}<td><b>{number(l.orders)}</b></td>{#if priced}<td class="desk">
+											{all(l.values)}
+										</td>{/if}{/if}
+								<td>{number(l.people)}</td>
+								{#if sells}<td class="desk">
+										{l.orders && l.people ? ((100 * l.orders) / l.people).toFixed(1) : '–'}
+									</td>{/if}
+							</tr>
+							{#if open === key}
+								<tr class="open">
+									<td colspan="5">
+										<div>
+											{#if l.days && l.days.length > 1}<Sparkline values={l.days} />{/if}
+											{#if sells}<span class="second phone">
+													{main === 'people' ? w().orders : w().people}<br />{number(
+														main === 'people' ? l.orders : l.people,
+													)}
+												</span>{/if}
+											{#if l.values?.length}<span class="second">
+													{w().value}<br />{all(l.values)}
+												</span>{/if}
+											{#if l.minutes_to_order !== undefined}<span class="second">
+													{w().delay}<br />{w().minutes(l.minutes_to_order)}
+												</span>{/if}
+											{#if l.values?.length === 1 && l.values[0] && l.people}<span class="second">
+													{w().perClick}<br />{money(
+														{ ...l.values[0], amount: l.values[0].amount / l.people },
+														true,
+													)}
+												</span>{/if}
+											{#if !shared}<span class="clip">
+													{escapeControls(key)}
+												</span>{#if r.name}<Button
+														kind="bare"
+														onclick={() => choose?.('link', key)}
+													>
+														{filter.link ? w().everybody : w().onlyThis}
+													</Button>{:else}<Button
+														kind="bare"
+														href="/results?{new URLSearchParams({ link: key })}"
+													>
+														{w().onlyThis}
+													</Button>{/if}<Button href={linkPath(l.domain, l.slug)}>
+													{w().openLink}
+												</Button>{/if}
+										</div>
+									</td>
+								</tr>
+							{/if}
+						{/each}
+						{#if rest.people}<tr class="soft">
+								<th class="rest">{w().otherLinks}</th>{#if sells}<td>–</td>{#if priced}<td class="desk">
+											–
+										</td>{/if}{/if}<td>{number(rest.people)}</td>{#if sells}<td class="desk">
+										–
+									</td>{/if}
+							</tr>{/if}
+						{#if rest.orders}<tr class="soft">
+								<th class="rest">{w().noLink}</th><td>{number(rest.orders)}</td>{#if priced}<td
+										class="desk"
+									>
+										–
+									</td>{/if}<td>–</td><td class="desk">–</td>
+							</tr>{/if}
+					</tbody>
+					{#if kinds.length > 1}<tfoot>
+							{#each kinds as k (k.kind)}<tr>
+									<th>{w().kinds[k.kind]} ({number(k.n)})</th>{#if sells}<td>
+											{number(k.orders)}
+										</td>{#if priced}<td class="desk"></td>{/if}{/if}<td>
+										{number(k.people)}
+									</td>{#if sells}<td class="desk">
+											{k.people ? ((100 * k.orders) / k.people).toFixed(1) : '–'}
+										</td>{/if}
+								</tr>{/each}
+						</tfoot>{/if}
+				</table>
+				{#if links.length > shown}<Button kind="bare" onclick={() => (shown += 200)}>
+						{w().moreRows(links.length - shown)}
+					</Button>{/if}
+			</section>{/if}
+
+		{#if series.points.length > 1}<section class="ran">
+				<h2>{w().ran}</h2>
+				<Chart {series} compare={r.before.people > 0} bots={!shared} {marks} />
+			</section>{/if}
+
+		{#if r.now.people}<section class="hours">
+				<h2>{w().hours}</h2>
+				<ol>
+					{#each r.hours ?? [] as n, hour (hour)}<li title="{hour}:00 – {number(n)}">
+							<button
+								type="button"
+								disabled={!choose}
+								aria-label="{hour}:00 – {number(n)}"
+								aria-pressed={choose ? (filter.hour?.includes(String(hour)) ?? false) : undefined}
+								onclick={() => choose?.('hour', String(hour))}
+							>
+								<i
+									class:best={filter.hour ? filter.hour.includes(String(hour)) : n === best}
+									style:height="{Math.max(1, (100 * n) / busiest)}%"
+								></i>
+							</button>{#if r.before.people}<s
+									style:bottom="{(100 * (r.hours_before?.[hour] ?? 0)) / busiest}%"
+								></s>{/if}
+						</li>{/each}
+				</ol>
+				<p class="hint"><span>0:00</span><span>12:00</span><span>24:00</span></p>
+			</section>{/if}
+
+		{#if !shared && (r.steps?.length || (r.name && links.length))}<Steps
+				steps={r.steps ?? []}
+				none={!goal || goal.over
+					? w().idle
+					: goal.reached >= goal.target
+						? w().higher
+						: goal.on || !goal.expected
+							? w().idle
+							: w().behind}
+			/>{/if}
+	</div>
+	<div>
+		{#if breakdowns.length}<section class="who">
+				<h2>
+					{w().who}{#if sells}<select aria-label={w().show} bind:value={chosen}>
+							{#each w().measures.filter(([of]) => priced || (of !== 'value' && of !== 'perClick')) as [of, text] (of)}<option
+									value={of}
+								>
+									{text}
+								</option>{/each}
+						</select>{/if}
+				</h2>
+				{#if measure !== 'people' && unplaced > 0}<p class="second soft">
+						{w().unplaced(unplaced, measure === 'orders' || measure === 'rate')}
+					</p>{/if}
+				{#each breakdowns as b (b.of)}
+					{@const size = (v: Schemas['Portion']) => sizeOf(v, measure, currency)}
+					{@const values = (b.values ?? [])
+						.filter((v) => v.people || measure !== 'people')
+						.sort((x, y) => size(y) - size(x))}
+					{@const few =
+						wide.includes(b.of) || b.of === 'weekday' ? values.length : b.of === 'source' ? 15 : 5}
+					{@const sum = values.reduce((n, v) => n + v.people, b.other)}
+					{@const more = values.slice(few).reduce((n, v) => n + v.people, b.other)}
+					<div class={b.by} id={b.by === 'bot' ? 'bots' : undefined}>
+						<h3>{w().by[b.of]}</h3>
+						<ul>
+							{#each values.slice(0, few) as v (v.value)}
+								<li class:chosen={filter[b.by]?.includes(v.value)}>
+									<i
+										class="bar"
+										style:width="{(100 * size(v)) / ((values[0] && size(values[0])) || 1)}%"
+									></i>
+									<button
+										type="button"
+										disabled={!choose || b.by === 'bot'}
+										aria-pressed={choose ? (filter[b.by]?.includes(v.value) ?? false) : undefined}
+										onclick={() => choose?.(b.by, v.value)}
+									>
+										{#if filter[b.by]?.includes(v.value)}<Icon
+												name="check"
+												size={16}
+											/>{/if}{#if b.by === 'os' || b.by === 'platform'}<Glyph
+												id={v.value}
+												size={16}
+											/>{/if}<span class="clip">
+											{v.name ? escapeControls(v.name) : valueName(b.by, v.value)}
+										</span>
+									</button>
+									<b>{measured(v)}</b>{#if measure === 'people'}<span class="soft">
+											{percent(v.people / sum)}
+										</span>{/if}
+								</li>
+							{/each}
+							{#if more}<li>
+									<button
+										type="button"
+										disabled={few >= values.length}
+										onclick={() => (wide = [...wide, b.of])}
+									>
+										{#if few < values.length}<u>{w().moreRows(values.length - few)}</u>{:else}{w()
+												.others}{/if}
+									</button>{#if measure === 'people'}<b>{number(more)}</b><span class="soft">
+											{percent(more / sum)}
+										</span>{/if}
+								</li>{/if}
+						</ul>
+					</div>
 				{/each}
-				{#if rest.people}<tr class="soft"><th class="rest">{w().otherLinks}</th>{#if sells}<td>–</td>{#if priced}<td class="desk">–</td>{/if}{/if}<td>{number(rest.people)}</td>{#if sells}<td class="desk">–</td>{/if}</tr>{/if}
-				{#if rest.orders}<tr class="soft"><th class="rest">{w().noLink}</th><td>{number(rest.orders)}</td>{#if priced}<td class="desk">–</td>{/if}<td>–</td><td class="desk">–</td></tr>{/if}
-			</tbody>
-			{#if kinds.length > 1}<tfoot>{#each kinds as k (k.kind)}<tr><th>{w().kinds[k.kind]} ({number(k.n)})</th>{#if sells}<td>{number(k.orders)}</td>{#if priced}<td class="desk"></td>{/if}{/if}<td>{number(k.people)}</td>{#if sells}<td class="desk">{k.people ? ((100 * k.orders) / k.people).toFixed(1) : '–'}</td>{/if}</tr>{/each}</tfoot>{/if}
-		</table>
-		{#if links.length > shown}<Button kind="bare" onclick={() => (shown += 200)}>{w().moreRows(links.length - shown)}</Button>{/if}
-	</section>{/if}
+				{#if !showAll && breakdowns.length < telling.length}<Button
+						kind="bare"
+						onclick={() => (showAll = true)}
+					>
+						{w().properties}
+					</Button>{/if}
+			</section>{/if}
 
-	{#if series.points.length > 1}<section class="ran"><h2>{w().ran}</h2><Chart {series} compare={r.before.people > 0} bots={!shared} {marks} /></section>{/if}
-
-	{#if r.now.people}<section class="hours">
-		<h2>{w().hours}</h2>
-		<ol>{#each r.hours ?? [] as n, hour (hour)}<li title="{hour}:00 – {number(n)}"><button type="button" disabled={!choose} aria-label="{hour}:00 – {number(n)}" aria-pressed={choose ? (filter.hour?.includes(String(hour)) ?? false) : undefined} onclick={() => choose?.('hour', String(hour))}><i class:best={filter.hour ? filter.hour.includes(String(hour)) : n === best} style:height="{Math.max(1, (100 * n) / busiest)}%"></i></button>{#if r.before.people}<s style:bottom="{(100 * (r.hours_before?.[hour] ?? 0)) / busiest}%"></s>{/if}</li>{/each}</ol>
-		<p class="hint"><span>0:00</span><span>12:00</span><span>24:00</span></p>
-	</section>{/if}
-
-	{#if !shared && (r.steps?.length || (r.name && links.length))}<Steps steps={r.steps ?? []} none={!goal || goal.over ? w().idle : goal.reached >= goal.target ? w().higher : goal.on || !goal.expected ? w().idle : w().behind} />{/if}
-</div><div>
-	{#if breakdowns.length}<section class="who">
-		<h2>{w().who}{#if sells}<select aria-label={w().show} bind:value={chosen}>{#each w().measures.filter(([of]) => priced || (of !== 'value' && of !== 'perClick')) as [of, text] (of)}<option value={of}>{text}</option>{/each}</select>{/if}</h2>
-		{#if measure !== 'people' && unplaced > 0}<p class="second soft">{w().unplaced(unplaced, measure === 'orders' || measure === 'rate')}</p>{/if}
-		{#each breakdowns as b (b.of)}
-			{@const size = (v: Schemas['Portion']) => sizeOf(v, measure, currency)}
-			{@const values = (b.values ?? []).filter((v) => v.people || measure !== 'people').sort((x, y) => size(y) - size(x))}
-			{@const few = wide.includes(b.of) || b.of === 'weekday' ? values.length : b.of === 'source' ? 15 : 5}
-			{@const sum = values.reduce((n, v) => n + v.people, b.other)}
-			{@const more = values.slice(few).reduce((n, v) => n + v.people, b.other)}
-			<div class={b.by} id={b.by === 'bot' ? 'bots' : undefined}><h3>{w().by[b.of]}</h3>
-			<ul>
-				{#each values.slice(0, few) as v (v.value)}
-					<li class:chosen={filter[b.by]?.includes(v.value)}>
-						<i class="bar" style:width="{(100 * size(v)) / ((values[0] && size(values[0])) || 1)}%"></i>
-						<button type="button" disabled={!choose || b.by === 'bot'} aria-pressed={choose ? (filter[b.by]?.includes(v.value) ?? false) : undefined} onclick={() => choose?.(b.by, v.value)}>
-							{#if filter[b.by]?.includes(v.value)}<Icon name="check" size={16} />{/if}{#if b.by === 'os' || b.by === 'platform'}<Glyph id={v.value} size={16} />{/if}<span class="clip">{v.name ? escapeControls(v.name) : valueName(b.by, v.value)}</span>
-						</button>
-						<b>{measured(v)}</b>{#if measure === 'people'}<span class="soft">{percent(v.people / sum)}</span>{/if}
-					</li>
-				{/each}
-				{#if more}<li><button type="button" disabled={few >= values.length} onclick={() => (wide = [...wide, b.of])}>{#if few < values.length}<u>{w().moreRows(values.length - few)}</u>{:else}{w().others}{/if}</button>{#if measure === 'people'}<b>{number(more)}</b><span class="soft">{percent(more / sum)}</span>{/if}</li>{/if}
-			</ul></div>
-		{/each}
-		{#if !showAll && breakdowns.length < telling.length}<Button kind="bare" onclick={() => (showAll = true)}>{w().properties}</Button>{/if}
-	</section>{/if}
-
-	{#if !shared}
-		{#each r.trials ?? [] as t (t.domain + t.slug)}
-			<section class="trial">
-				<h2>{w().trial(escapeControls(t.title))}</h2>
-				{#each t.targets ?? [] as one (one.letter)}
-					<p><b>{one.letter}</b><span>{w().of(one.orders, one.clicks)}</span><strong>{one.clicks ? `${((100 * one.orders) / one.clicks).toFixed(1)}%` : '–'}</strong></p>
-				{/each}
-				<p><strong>{t.winner ? w().sure(t.winner, t.sure) : w().early(t.missing)}</strong></p>
-			</section>
-		{/each}
-	{/if}
-</div></div>
+		{#if !shared}
+			{#each r.trials ?? [] as t (t.domain + t.slug)}
+				<section class="trial">
+					<h2>{w().trial(escapeControls(t.title))}</h2>
+					{#each t.targets ?? [] as one (one.letter)}
+						<p>
+							<b>{one.letter}</b><span>{w().of(one.orders, one.clicks)}</span><strong>
+								{one.clicks ? `${((100 * one.orders) / one.clicks).toFixed(1)}%` : '–'}
+							</strong>
+						</p>
+					{/each}
+					<p><strong>{t.winner ? w().sure(t.winner, t.sure) : w().early(t.missing)}</strong></p>
+				</section>
+			{/each}
+		{/if}
+	</div>
+</div>
 <p class="hint">{w().asOf(moment(r.as_of))}</p>
 
 <style>

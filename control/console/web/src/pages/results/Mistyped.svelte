@@ -23,18 +23,28 @@
 	async function read() {
 		missing = (await top({ missing: true }, { days: 28 }, 'slug', 100).catch(() => undefined))?.values ?? [];
 		if (whole) {
-			const queries = missing.filter((v) => !v.linked && v.people).slice(0, 3).flatMap(({ domain, value }) => searches(value).map((q) => ({ domain, q, limit: 50 })));
-			const answers = await Promise.all(queries.map((query) => settle(api.GET('/v1/links', { params: { query } }))));
+			const queries = missing
+				.filter((v) => !v.linked && v.people)
+				.slice(0, 3)
+				.flatMap(({ domain, value }) => searches(value).map((q) => ({ domain, q, limit: 50 })));
+			const answers = await Promise.all(
+				queries.map((query) => settle(api.GET('/v1/links', { params: { query } }))),
+			);
 			unreached = answers.flatMap(({ data }) => data?.links ?? []);
 		}
 	}
 	void read();
 
 	const found = $derived(
-		(missing ?? []).flatMap((v) => {
-			const link = v.linked || !v.people ? undefined : [...links, ...unreached].find((l) => l.domain === v.domain && near(l.slug, v.value));
-			return link ? [{ typed: v.value, people: v.people, link }] : [];
-		}).slice(0, 3),
+		(missing ?? [])
+			.flatMap((v) => {
+				const link =
+					v.linked || !v.people
+						? undefined
+						: [...links, ...unreached].find((l) => l.domain === v.domain && near(l.slug, v.value));
+				return link ? [{ typed: v.value, people: v.people, link }] : [];
+			})
+			.slice(0, 3),
 	);
 
 	/** Lets the link open at the mistyped ending, too. */
@@ -42,13 +52,20 @@
 		const path = { domain, slug };
 		const { data, error: unread } = await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } }));
 		const { error } = data
-			? await settle(api.PATCH('/v1/links/{domain}/{slug}', { params: { path, header: { 'If-Match': `"${data.revision}"`, 'Idempotency-Key': onceKey() } }, body: { aliases: [...(data.aliases ?? []), typed] } }))
+			? await settle(
+					api.PATCH('/v1/links/{domain}/{slug}', {
+						params: { path, header: { 'If-Match': `"${data.revision}"`, 'Idempotency-Key': onceKey() } },
+						body: { aliases: [...(data.aliases ?? []), typed] },
+					}),
+				)
 			: { error: unread };
 		toasts.show(error ? common().failed(errorMessage(error)) : w().opensToo(typed));
-		missing = error ? missing : missing?.filter((v) => v.value !== typed) ?? [];
+		missing = error ? missing : (missing?.filter((v) => v.value !== typed) ?? []);
 	}
 </script>
 
 {#each found as { typed, people, link } (typed)}
-	<Note title={w().mistyped(people, escapeControls(typed))}><Button kind="bare" onclick={() => open(typed, link)}>{w().alsoOpen(escapeControls(link.slug))}</Button></Note>
+	<Note title={w().mistyped(people, escapeControls(typed))}>
+		<Button kind="bare" onclick={() => open(typed, link)}>{w().alsoOpen(escapeControls(link.slug))}</Button>
+	</Note>
 {/each}

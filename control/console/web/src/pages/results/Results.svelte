@@ -29,7 +29,11 @@
 	let stage: Stage | undefined = $state();
 	let removing = $state(false);
 	const now = $derived(campaigns.find((c) => c.name === name));
-	const [link, tag, space] = $derived([route.query.getAll('link'), route.query.get('tag') ?? '', route.query.get('space') ?? '']);
+	const [link, tag, space] = $derived([
+		route.query.getAll('link'),
+		route.query.get('tag') ?? '',
+		route.query.get('space') ?? '',
+	]);
 	const of = $derived(name ? { saved: name } : link.length ? { link } : tag ? { tag } : space ? { space } : {});
 	/** The tag that makes links count for the campaign; empty: something else does. */
 	const marked = $derived((name && now?.tag) || '');
@@ -48,7 +52,17 @@
 	void list();
 	/** Who gets the campaign's report on Mondays. */
 	let hooks: Schemas['WebhookBody'][] = $state.raw([]);
-	const told = $derived(hooks.filter((h) => !h.paused && !h.orphaned && !h.slug && (!h.events?.length || h.events.includes('campaign.report')) && (!h.tag || h.tag === now?.tag) && (!h.domain || h.domain === now?.domain)));
+	const told = $derived(
+		hooks.filter(
+			(h) =>
+				!h.paused &&
+				!h.orphaned &&
+				!h.slug &&
+				(!h.events?.length || h.events.includes('campaign.report')) &&
+				(!h.tag || h.tag === now?.tag) &&
+				(!h.domain || h.domain === now?.domain),
+		),
+	);
 	$effect(() => {
 		if (name && session.may('put-webhook')) {
 			void settle(api.GET('/v1/webhooks')).then(({ data }) => (hooks = data?.webhooks ?? hooks));
@@ -72,18 +86,34 @@
 </script>
 
 <header>
-	<h1>{#if title}<a class="soft" href="/results">{w().title}</a> <span class="soft">/&nbsp;</span>{/if}{escapeControls(title || w().title)}</h1>
+	<h1>
+		{#if title}<a class="soft" href="/results">{w().title}</a>
+			<span class="soft">/&nbsp;</span>{/if}{escapeControls(title || w().title)}
+	</h1>
 	{#if now && stage}<State kind={stage}>{w().stages[stage]}</State>{/if}
 	{#if now?.start || now?.end}<span class="soft">{dayRange(now.start, now.end)}</span>{/if}
-	{#if name && session.may('put-campaign')}<span class="tools"><Button kind="bare" onclick={() => (editing = true)}>{w().edit}</Button><Button kind="bare" icon="trash" label={w().remove} onclick={() => (removing = true)} /></span>{/if}
+	{#if name && session.may('put-campaign')}<span class="tools">
+			<Button kind="bare" onclick={() => (editing = true)}>{w().edit}</Button><Button
+				kind="bare"
+				icon="trash"
+				label={w().remove}
+				onclick={() => (removing = true)}
+			/>
+		</span>{/if}
 	{#if !title && session.seesAll}<a class="tools touch" href="/numbers/missing">{w().missing}</a>{/if}
 	{#if !title && session.may('get-tiers')}<a class="touch" href="/customers">{w().customers}</a>{/if}
 </header>
 {#if !name && !link.length && !space}
 	<nav>
 		{#if route.query.get('days') !== 'now'}<TagFilter one chosen={tag ? [tag] : []} />{/if}
-		{#each tag ? [] : campaigns as c (c.name)}<a href="/results/{c.name}">{escapeControls(c.title || c.name)}{#if c.orphaned}<span class="soft">{` · ${orphanWords().state}`}</span>{/if}</a>{/each}
-		{#if session.may('put-campaign')}<Button kind="bare" icon="plus" onclick={() => (editing = true)}>{w().create}</Button>{/if}
+		{#each tag ? [] : campaigns as c (c.name)}<a href="/results/{c.name}">
+				{escapeControls(c.title || c.name)}{#if c.orphaned}<span class="soft">
+						{` · ${orphanWords().state}`}
+					</span>{/if}
+			</a>{/each}
+		{#if session.may('put-campaign')}<Button kind="bare" icon="plus" onclick={() => (editing = true)}>
+				{w().create}
+			</Button>{/if}
 	</nav>
 {/if}
 {#if now?.orphaned}{#key name}<Orphaned kind="campaign" {name} onadopted={list} />{/key}{/if}
@@ -94,14 +124,37 @@
 {/if}
 {#if now}<Place place={now.place} />{/if}
 {#if marked && session.may('create-link')}
-	<p class="soft">{w().counts(escapeControls(marked))} <a href="/new?{new URLSearchParams({ tag: marked, ...(now?.goal === 'orders' ? { orders: '1' } : {}) })}">{w().addNew}</a> · <a href="/links?{new URLSearchParams({ add: marked })}">{w().addOld}</a></p>
+	<p class="soft">
+		{w().counts(escapeControls(marked))}
+		<a href="/new?{new URLSearchParams({ tag: marked, ...(now?.goal === 'orders' ? { orders: '1' } : {}) })}">
+			{w().addNew}
+		</a>
+		· <a href="/links?{new URLSearchParams({ add: marked })}">{w().addOld}</a>
+	</p>
 {/if}
-{#if told.length && !now?.orphaned}<p class="soft">{w().reportsTo} <a href="/settings/webhooks">{told.map((h) => h.name).join(', ')}</a> <Button kind="bare" onclick={send}>{w().sendNow}</Button></p>{/if}
+{#if told.length && !now?.orphaned}<p class="soft">
+		{w().reportsTo} <a href="/settings/webhooks">{told.map((h) => h.name).join(', ')}</a>
+		<Button kind="bare" onclick={send}>{w().sendNow}</Button>
+	</p>{/if}
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#key JSON.stringify(of)}<Figures {of} onread={(results) => (stage = results && stageOf(results))} />{/key}
 
-{#if removing}<DeleteDialog title={settingsWords().removeAsk(escapeControls(title))} how={w().removeHow} onyes={remove} onclose={() => (removing = false)} />{/if}
-{#if editing}<Campaign campaign={now} of={tag} {campaigns} done={(made, sells) => { editing = false; void list(); if (made) route.go(`/results/${made}${sells ? '?connect=1' : ''}`); }} />{/if}
+{#if removing}<DeleteDialog
+		title={settingsWords().removeAsk(escapeControls(title))}
+		how={w().removeHow}
+		onyes={remove}
+		onclose={() => (removing = false)}
+	/>{/if}
+{#if editing}<Campaign
+		campaign={now}
+		of={tag}
+		{campaigns}
+		done={(made, sells) => {
+			editing = false;
+			void list();
+			if (made) route.go(`/results/${made}${sells ? '?connect=1' : ''}`);
+		}}
+	/>{/if}
 
 <style>
 	header,

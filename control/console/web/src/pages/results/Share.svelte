@@ -15,7 +15,8 @@
 	import { resultsWords as w } from './words';
 
 	/** Makes and ends pages that show results to people who do not sign in. */
-	let { of, done }: { of: { campaign?: string; link?: string; tag?: string; space?: string }; done: () => void } = $props();
+	let { of, done }: { of: { campaign?: string; link?: string; tag?: string; space?: string }; done: () => void } =
+		$props();
 
 	let until = $state('');
 	let password = $state('');
@@ -28,10 +29,21 @@
 
 	async function list() {
 		const answer = await settle(api.GET('/v1/shares'));
-		shares = (answer.data?.shares ?? []).filter((s) => s.campaign === of.campaign && s.link === of.link && s.tag === of.tag && s.space === of.space);
+		shares = (answer.data?.shares ?? []).filter(
+			(s) => s.campaign === of.campaign && s.link === of.link && s.tag === of.tag && s.space === of.space,
+		);
 	}
 	async function make() {
-		const answer = await settle(api.POST('/v1/shares', { body: { ...of, ...(until ? { until } : {}), ...(password ? { password } : {}), ...(hide ? { hide_values: true } : {}) } }));
+		const answer = await settle(
+			api.POST('/v1/shares', {
+				body: {
+					...of,
+					...(until ? { until } : {}),
+					...(password ? { password } : {}),
+					...(hide ? { hide_values: true } : {}),
+				},
+			}),
+		);
 		error = answer.error;
 		if (answer.data) {
 			[until, password, hide, made, lock] = ['', '', false, answer.data.url, answer.data.has_password];
@@ -47,11 +59,21 @@
 
 <Dialog open title={w().share} onclose={done}>
 	<p class="soft">{w().shareHelp}</p>
-	{#if shares.some((s) => onlyHere(s.url))}<Note title={w().local}>{session.may('put-domain') ? w().localHow : w().localAsk}</Note>{/if}
+	{#if shares.some((s) => onlyHere(s.url))}<Note title={w().local}>
+			{session.may('put-domain') ? w().localHow : w().localAsk}
+		</Note>{/if}
 	{#each shares as s (s.name)}
 		<div class="made">
 			<span class="clip">{escapeControls(s.url)}</span><CopyButton text={s.url} alone />
-			<span class="second">{w().sharedBy(escapeControls(s.updated_by_name ?? ''), day(s.created_at))}{s.has_password ? ` · ${w().locked}` : ''}{s.hide_values ? ` · ${w().unpriced}` : ''}{s.ended && !s.orphaned ? ` · ${w().over}` : s.until ? ` · ${w().ends(lastDay(s.until))}` : ''}</span><Button kind="bare" onclick={() => end(s.name)}>{w().revoke}</Button>
+			<span class="second">
+				{w().sharedBy(escapeControls(s.updated_by_name ?? ''), day(s.created_at))}{s.has_password
+					? ` · ${w().locked}`
+					: ''}{s.hide_values ? ` · ${w().unpriced}` : ''}{s.ended && !s.orphaned
+					? ` · ${w().over}`
+					: s.until
+						? ` · ${w().ends(lastDay(s.until))}`
+						: ''}
+			</span><Button kind="bare" onclick={() => end(s.name)}>{w().revoke}</Button>
 			{#if s.orphaned}<Orphaned kind="share" name={s.name} onadopted={list} />{/if}
 		</div>
 	{/each}
@@ -59,7 +81,16 @@
 	<Field label={w().sharePassword} bind:value={password} optional />
 	<label><input type="checkbox" bind:checked={hide} /> {w().hideValues}</label>
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button kind={made ? 'tool' : 'main'} onclick={make}>{shares.length ? w().makeAnother : w().makeLink}</Button>{#if made}<CopyButton text={made} kind="main" name={lock ? w().copyLocked : w().copyLink} />{/if}{/snippet}
+	{#snippet actions()}<Button kind="bare" onclick={done}>{common().close}</Button><Button
+			kind={made ? 'tool' : 'main'}
+			onclick={make}
+		>
+			{shares.length ? w().makeAnother : w().makeLink}
+		</Button>{#if made}<CopyButton
+				text={made}
+				kind="main"
+				name={lock ? w().copyLocked : w().copyLink}
+			/>{/if}{/snippet}
 </Dialog>
 
 <style>

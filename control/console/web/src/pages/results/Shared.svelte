@@ -56,14 +56,33 @@
 		<Judgement {results} shared />
 		{#if page.until}<p class="hint">{w().ends(lastDay(page.until))}</p>{/if}
 	{:else if status === 401 || status === 429}
-		<form onsubmit={(event) => { event.preventDefault(); void load(); }}>
+		<form
+			onsubmit={(event) => {
+				event.preventDefault();
+				void load();
+			}}
+		>
 			<Road kind="folded" />
 			<h1>{w().title}</h1>
 			<p class="soft">{w().protected}</p>
-			<Field label={w().password} type={shown ? 'text' : 'password'} bind:value={password} large required error={status === 429 ? errorMessage(error) : tried ? w().wrong : undefined} oninput={() => (tried = false)}><button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>{shown ? signInWords().hide : signInWords().show}</button></Field>
+			<Field
+				label={w().password}
+				type={shown ? 'text' : 'password'}
+				bind:value={password}
+				large
+				required
+				error={status === 429 ? errorMessage(error) : tried ? w().wrong : undefined}
+				oninput={() => (tried = false)}
+			>
+				<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>
+					{shown ? signInWords().hide : signInWords().show}
+				</button>
+			</Field>
 			<Button kind="main" type="submit" large>{w().see}</Button>
 		</form>
-	{:else if busy}<Note>{errorMessage(busy)}</Note><Loading />{:else if error}<Empty whole title={w().gone}>{errorMessage(error)}</Empty>{:else}<Loading />{/if}
+	{:else if busy}<Note>{errorMessage(busy)}</Note><Loading />{:else if error}<Empty whole title={w().gone}>
+			{errorMessage(error)}
+		</Empty>{:else}<Loading />{/if}
 </main>
 
 <style>

@@ -20,11 +20,28 @@
 	{#if !steps.length}<p class="soft">{none}</p>{/if}
 	<ul>
 		{#each steps as s (s.kind + s.domain + s.slug + s.platform)}
-			{@const what = s.kind === 'silent' ? catalog.name(s.platform ?? '') : s.kind === 'winner' ? w().page(s.target ?? '', s.title ?? '') : s.kind === 'refused' ? number(s.visits ?? 0) : (s.title ?? '')}
+			{@const what =
+				s.kind === 'silent'
+					? catalog.name(s.platform ?? '')
+					: s.kind === 'winner'
+						? w().page(s.target ?? '', s.title ?? '')
+						: s.kind === 'refused'
+							? number(s.visits ?? 0)
+							: (s.title ?? '')}
 			<li>
 				<i class={s.kind} aria-hidden="true"></i>
-				<p><strong>{escapeControls(w().steps[s.kind]?.(what) ?? '')}</strong> <span class="soft">{w().proofs[s.kind]?.(s.since ? day(s.since) : '')}</span></p>
-				<Button kind={s.kind === 'dead' ? 'second' : 'tool'} href={s.slug ? linkPath(s.domain, s.slug) : `/links?${new URLSearchParams({ domain: s.domain }).toString()}`}>{w().verbs[s.kind]}</Button>
+				<p>
+					<strong>{escapeControls(w().steps[s.kind]?.(what) ?? '')}</strong>
+					<span class="soft">{w().proofs[s.kind]?.(s.since ? day(s.since) : '')}</span>
+				</p>
+				<Button
+					kind={s.kind === 'dead' ? 'second' : 'tool'}
+					href={s.slug
+						? linkPath(s.domain, s.slug)
+						: `/links?${new URLSearchParams({ domain: s.domain }).toString()}`}
+				>
+					{w().verbs[s.kind]}
+				</Button>
 			</li>
 		{/each}
 	</ul>

@@ -11,11 +11,21 @@
 
 	let told: string[] = $state.raw([]);
 	let error: unknown = $state.raw();
-	const unlinked = $derived(links.filter((l) => l.unlinked && l.state !== 'ended').map((l) => `${l.domain}/${l.slug}`).filter((link) => !told.includes(link)));
+	const unlinked = $derived(
+		links
+			.filter((l) => l.unlinked && l.state !== 'ended')
+			.map((l) => `${l.domain}/${l.slug}`)
+			.filter((link) => !told.includes(link)),
+	);
 
 	/** Makes destinations get the id of each click. */
 	async function tell() {
-		const answer = await settle(api.POST('/v1/edits', { params: { header: { 'Idempotency-Key': onceKey() } }, body: { only: unlinked, set: { click_parameter: 'sclid' } } }));
+		const answer = await settle(
+			api.POST('/v1/edits', {
+				params: { header: { 'Idempotency-Key': onceKey() } },
+				body: { only: unlinked, set: { click_parameter: 'sclid' } },
+			}),
+		);
 		error = answer.error ?? (answer.data?.failed ? { detail: answer.data.problems?.[0]?.text } : undefined);
 		if (!error) {
 			told = [...told, ...unlinked];

@@ -1,6 +1,10 @@
 import { valueName } from './names';
 
-for (const [code, want] of [['zh-CN', 'Chinese (China)'], ['de', 'German'], ['e', 'e']] as const) {
+for (const [code, want] of [
+	['zh-CN', 'Chinese (China)'],
+	['de', 'German'],
+	['e', 'e'],
+] as const) {
 	const got = valueName('language', code);
 	if (got !== want) {
 		throw new Error(`${code} is called ${got}`);

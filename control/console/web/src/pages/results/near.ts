@@ -16,5 +16,9 @@ export function near(a: string, b: string): boolean {
 		end++;
 	}
 	const [x, y] = [a.slice(from, a.length - end), b.slice(from, b.length - end)];
-	return most > 3 && !/\d/.test(x + y) && (Math.max(x.length, y.length) === 1 || (x.length === 2 && x === [...y].reverse().join('')));
+	return (
+		most > 3 &&
+		!/\d/.test(x + y) &&
+		(Math.max(x.length, y.length) === 1 || (x.length === 2 && x === [...y].reverse().join('')))
+	);
 }

@@ -1,5 +1,11 @@
 <script lang="ts">
-	import { acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap, completionKeymap } from '@codemirror/autocomplete';
+	import {
+		acceptCompletion,
+		autocompletion,
+		closeBrackets,
+		closeBracketsKeymap,
+		completionKeymap,
+	} from '@codemirror/autocomplete';
 	import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 	import { bracketMatching, indentUnit } from '@codemirror/language';
 	import { EditorState } from '@codemirror/state';
@@ -35,11 +41,33 @@
 			state: EditorState.create({
 				doc: untrack(() => value),
 				extensions: [
-					lineNumbers(), history(), drawSelection(), highlightActiveLine(), bracketMatching(), closeBrackets(), indentUnit.of('  '), EditorState.tabSize.of(2),
+					lineNumbers(),
+					history(),
+					drawSelection(),
+					highlightActiveLine(),
+					bracketMatching(),
+					closeBrackets(),
+					indentUnit.of('  '),
+					EditorState.tabSize.of(2),
 					autocompletion({ override: [completer(() => platforms)], icons: false }),
-					keymap.of([{ key: 'Tab', run: acceptCompletion }, ...closeBracketsKeymap, ...completionKeymap, ...historyKeymap, ...defaultKeymap, indentWithTab]),
-					ruleSet, colours, theme, marks,
-					EditorView.contentAttributes.of({ 'aria-label': untrack(() => label), spellcheck: 'false', autocapitalize: 'off', tabindex: '0' }),
+					keymap.of([
+						{ key: 'Tab', run: acceptCompletion },
+						...closeBracketsKeymap,
+						...completionKeymap,
+						...historyKeymap,
+						...defaultKeymap,
+						indentWithTab,
+					]),
+					ruleSet,
+					colours,
+					theme,
+					marks,
+					EditorView.contentAttributes.of({
+						'aria-label': untrack(() => label),
+						spellcheck: 'false',
+						autocapitalize: 'off',
+						tabindex: '0',
+					}),
 					matchMedia('(max-width: 719px)').matches ? EditorView.lineWrapping : [],
 					EditorView.updateListener.of((update) => {
 						if (update.docChanged) {
@@ -56,7 +84,10 @@
 	/** Puts the cursor on a line. */
 	export function show(line: number): void {
 		if (view && line <= view.state.doc.lines) {
-			view.dispatch({ selection: { anchor: view.state.doc.line(line).from }, effects: EditorView.scrollIntoView(view.state.doc.line(line).from, { y: 'center' }) });
+			view.dispatch({
+				selection: { anchor: view.state.doc.line(line).from },
+				effects: EditorView.scrollIntoView(view.state.doc.line(line).from, { y: 'center' }),
+			});
 			view.focus();
 		}
 	}

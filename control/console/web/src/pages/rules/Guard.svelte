@@ -27,10 +27,17 @@
 	let typed = $state('');
 	const forecast = $derived(surprise.forecast);
 	/** Visitors who would be turned away, of how many; without enough visits, known browsers and apps. */
-	const [hit, of] = $derived(forecast?.refused ? [forecast.refused, forecast.known ?? 0] : [forecast?.diverted ?? 0, forecast?.people ?? 0]);
+	const [hit, of] = $derived(
+		forecast?.refused ? [forecast.refused, forecast.known ?? 0] : [forecast?.diverted ?? 0, forecast?.people ?? 0],
+	);
 	const share = $derived(of ? (hit / of) * 100 : 0);
 	/** The rule that turns away most of them. */
-	const blamed = $derived((forecast?.rules ?? []).reduce<Schemas['RuleMatch'] | undefined>((most, r) => ((r.diverts ?? 0) > (most?.diverts ?? 0) ? r : most), undefined));
+	const blamed = $derived(
+		(forecast?.rules ?? []).reduce<Schemas['RuleMatch'] | undefined>(
+			(most, r) => ((r.diverts ?? 0) > (most?.diverts ?? 0) ? r : most),
+			undefined,
+		),
+	);
 	const rows = 5;
 	const affected = $derived(forecast?.affected ?? []);
 	const others = $derived(affected.slice(rows).reduce((n, a) => n + a.visits, 0));
@@ -42,17 +49,28 @@
 	{#if share}
 		<h2 id="guard">{forecast?.refused ? w().refuses(version, hit, of) : w().diverts(version, hit, of)}</h2>
 		<p class="second">{forecast?.refused ? w().refusesHow : w().divertsHow(version)}</p>
-		<svg viewBox="0 0 100 6" preserveAspectRatio="none" aria-hidden="true"><rect width="100" height="6" /><rect class="bad" x={100 - share} width={share} height="6" /></svg>
+		<svg viewBox="0 0 100 6" preserveAspectRatio="none" aria-hidden="true">
+			<rect width="100" height="6" /><rect class="bad" x={100 - share} width={share} height="6" />
+		</svg>
 		<ul>
 			{#each affected.slice(0, rows) as a (a)}
 				<li>
-					<Glyph id={a.who} size={20} /><span>{a.who ? escapeControls(catalog.name(a.who)) : w().unknownVisitors}</span><strong>{number(a.visits)}</strong>
+					<Glyph id={a.who} size={20} /><span>
+						{a.who ? escapeControls(catalog.name(a.who)) : w().unknownVisitors}
+					</span><strong>{number(a.visits)}</strong>
 					<span class="second change">{outcome(a.before)} → <b class="after">{outcome(a.after)}</b></span>
 				</li>
 			{/each}
-			{#if others}<li><Glyph id="more" size={20} /><span>{w().otherVisitors}</span><strong>{number(others)}</strong></li>{/if}
+			{#if others}<li>
+					<Glyph id="more" size={20} /><span>{w().otherVisitors}</span><strong>{number(others)}</strong>
+				</li>{/if}
 		</ul>
-		{#if blamed && onshow}<p>{w().blamed} <button type="button" class="way" onclick={() => onshow(blamed.line)}>{escapeControls(blamed.name)}</button></p>{/if}
+		{#if blamed && onshow}<p>
+				{w().blamed}
+				<button type="button" class="way" onclick={() => onshow(blamed.line)}>
+					{escapeControls(blamed.name)}
+				</button>
+			</p>{/if}
 	{:else}
 		<h2 id="guard">{w().uncertain(version)}</h2>
 		<p class="second">{surprise.detail}</p>
@@ -61,9 +79,16 @@
 		<Button kind="main" onclick={onkeep}>{current ? w().keepVersion(current) : w().notNow}</Button>
 		{#if ontry}<Button kind="second" busy={busy === 'canary'} onclick={ontry}>{w().tryOn()}</Button>{/if}
 	</div>
-	<form onsubmit={(event) => { event.preventDefault(); onconfirm(typed.trim()); }}>
+	<form
+		onsubmit={(event) => {
+			event.preventDefault();
+			onconfirm(typed.trim());
+		}}
+	>
 		<Field label={w().typeName} placeholder={name} bind:value={typed} maxlength={63} />
-		<Button kind="tool" type="submit" disabled={typed.trim() !== name} busy={busy !== '' && busy !== 'canary'}>{w().useNow}</Button>
+		<Button kind="tool" type="submit" disabled={typed.trim() !== name} busy={busy !== '' && busy !== 'canary'}>
+			{w().useNow}
+		</Button>
 	</form>
 </section>
 

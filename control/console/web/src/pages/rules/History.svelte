@@ -11,7 +11,11 @@
 	import { rulesWords as w } from './words';
 
 	/** A filter's history, with buttons to open its versions. */
-	let { name, open = $bindable(), onopen }: { name: string; open: boolean; onopen: (version: number) => void } = $props();
+	let {
+		name,
+		open = $bindable(),
+		onopen,
+	}: { name: string; open: boolean; onopen: (version: number) => void } = $props();
 
 	let events: Schemas['EventBody'][] = $state.raw([]);
 	let kept: number[] = $state.raw([]);
@@ -19,7 +23,10 @@
 
 	async function read() {
 		const path = { name };
-		const [happened, versions] = await Promise.all([settle(api.GET('/v1/filters/{name}/history', { params: { path } })), settle(api.GET('/v1/filters/{name}/versions', { params: { path } }))]);
+		const [happened, versions] = await Promise.all([
+			settle(api.GET('/v1/filters/{name}/history', { params: { path } })),
+			settle(api.GET('/v1/filters/{name}/versions', { params: { path } })),
+		]);
 		events = happened.data?.events ?? [];
 		kept = (versions.data?.versions ?? []).filter((v) => v.source !== undefined).map((v) => v.number);
 		error = happened.error;
@@ -36,9 +43,23 @@
 	<ol>
 		{#each events as event (event.number)}
 			<li>
-				<div><strong>{w().version(event.version)}</strong> {w().events[event.what]}<p class="second">{[moment(event.at), who(event.by, event.by_name), event.reason].filter(Boolean).join(' · ')}</p></div>
+				<div>
+					<strong>{w().version(event.version)}</strong>
+					{w().events[event.what]}
+					<p class="second">
+						{[moment(event.at), who(event.by, event.by_name), event.reason].filter(Boolean).join(' · ')}
+					</p>
+				</div>
 				{#if event.what === 'pushed' && kept.includes(event.version)}
-					<Button kind="bare" onclick={() => { open = false; onopen(event.version); }}>{w().open}</Button>
+					<Button
+						kind="bare"
+						onclick={() => {
+							open = false;
+							onopen(event.version);
+						}}
+					>
+						{w().open}
+					</Button>
 				{/if}
 			</li>
 		{/each}

@@ -22,7 +22,12 @@
 	let wrong: unknown = $state.raw();
 	let busy = $state('');
 	const path = $derived({ name });
-	const entries = $derived(more.split('\n').map((line) => line.trim()).filter(Boolean));
+	const entries = $derived(
+		more
+			.split('\n')
+			.map((line) => line.trim())
+			.filter(Boolean),
+	);
 
 	async function read() {
 		const [one, page] = await Promise.all([
@@ -55,19 +60,35 @@
 	}
 	const header = () => ({ 'Idempotency-Key': onceKey() });
 	const undo = () => change('undo', api.POST('/v1/lists/{name}/undo', { params: { path, header: header() } }));
-	const edit = (body: Schemas['PatchListInputBody']) => api.PATCH('/v1/lists/{name}', { params: { path, header: header() }, body });
-	const make = () => api.PUT('/v1/lists/{name}', { params: { path, header: header() }, headers: { 'Content-Type': 'text/plain' }, body: more, bodySerializer: (body) => body as string });
+	const edit = (body: Schemas['PatchListInputBody']) =>
+		api.PATCH('/v1/lists/{name}', { params: { path, header: header() }, body });
+	const make = () =>
+		api.PUT('/v1/lists/{name}', {
+			params: { path, header: header() },
+			headers: { 'Content-Type': 'text/plain' },
+			body: more,
+			bodySerializer: (body) => body as string,
+		});
 	/** Making a list would replace the entries of one that somebody else has made meanwhile. */
-	const add = () => change('add', edit({ add: entries }).then((done) => (done.response.status === 404 ? make() : done)));
+	const add = () =>
+		change(
+			'add',
+			edit({ add: entries }).then((done) => (done.response.status === 404 ? make() : done)),
+		);
 </script>
 
 <section>
 	<h2>{name}</h2>
-	{#if list !== undefined}<p class="second">{list ? w().lists.has(list.entries, list.kind) : w().lists.none}{#if list?.url} · {escapeControls(list.url)}{/if}</p>{/if}
+	{#if list !== undefined}<p class="second">
+			{list ? w().lists.has(list.entries, list.kind) : w().lists.none}{#if list?.url}
+				· {escapeControls(list.url)}{/if}
+		</p>{/if}
 	{#if list?.problem}<Note kind="bad">{escapeControls(list.problem)}</Note>{/if}
 	{#if !list?.url}
 		<Field label={w().lists.add} bind:value={more} lines code />
-		<Button kind="second" disabled={!entries.length} busy={busy === 'add'} onclick={add}>{w().lists.addNow(entries.length)}</Button>
+		<Button kind="second" disabled={!entries.length} busy={busy === 'add'} onclick={add}>
+			{w().lists.addNow(entries.length)}
+		</Button>
 	{/if}
 	{#each bad as line (line)}<Note kind="bad">{escapeControls(line)}</Note>{/each}
 	{#if wrong}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
@@ -76,8 +97,15 @@
 		<ul>
 			{#each found as one (one.entry)}
 				<li>
-					<span class="clip">{escapeControls(one.entry)}</span><span class="soft">{escapeControls(one.added_by ?? '')}</span>
-					{#if !list.url}<Button kind="bare" icon="close" label={w().lists.remove(one.entry)} onclick={() => change('remove', edit({ remove: [one.entry] }))} />{/if}
+					<span class="clip">{escapeControls(one.entry)}</span><span class="soft">
+						{escapeControls(one.added_by ?? '')}
+					</span>
+					{#if !list.url}<Button
+							kind="bare"
+							icon="close"
+							label={w().lists.remove(one.entry)}
+							onclick={() => change('remove', edit({ remove: [one.entry] }))}
+						/>{/if}
 				</li>
 			{/each}
 		</ul>

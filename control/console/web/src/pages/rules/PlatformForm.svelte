@@ -14,12 +14,21 @@
 	import { platformWords as w } from './platformWords';
 
 	/** Edits a platform; null: adds one. */
-	let { platform, taken, onsaved, onclose }: { platform: Platform | null; taken: string[]; onsaved: () => void; onclose: () => void } = $props();
+	let {
+		platform,
+		taken,
+		onsaved,
+		onclose,
+	}: { platform: Platform | null; taken: string[]; onsaved: () => void; onclose: () => void } = $props();
 
 	const was = untrack(() => platform);
 	/** Only platforms that are recognised by single words can be edited here. */
 	const plain = (was?.match ?? []).every((m) => typeof m === 'string');
-	const lines = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean);
+	const lines = (text: string) =>
+		text
+			.split('\n')
+			.map((line) => line.trim())
+			.filter(Boolean);
 
 	let open = $state(true);
 	let id = $state(was?.id ?? '');
@@ -32,17 +41,30 @@
 	let busy = $state(false);
 	let error: unknown = $state.raw();
 
-	const wrongId = $derived(id && !/^[a-z][a-z0-9_-]*$/.test(id) ? w().idWrong : !was && (taken.includes(id) || isTaken(error)) ? w().idTaken(id) : undefined);
+	const wrongId = $derived(
+		id && !/^[a-z][a-z0-9_-]*$/.test(id)
+			? w().idWrong
+			: !was && (taken.includes(id) || isTaken(error))
+				? w().idTaken(id)
+				: undefined,
+	);
 	const found = $derived(agent && lines(tokens).some((token) => agent.includes(token)));
 
 	async function save(retired = was?.retired ?? false) {
 		busy = true;
 		const body = {
-			kind: kind as Schemas['PlatformFields']['kind'], en: en || zh || id, zh: zh || en || id, retired, order: was?.order ?? 0,
-			match: plain ? lines(tokens) : (was?.match ?? []), packages: lines(packages),
+			kind: kind as Schemas['PlatformFields']['kind'],
+			en: en || zh || id,
+			zh: zh || en || id,
+			retired,
+			order: was?.order ?? 0,
+			match: plain ? lines(tokens) : (was?.match ?? []),
+			packages: lines(packages),
 		};
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(was) };
-		const { data, error: wrong } = await settle(api.PUT('/v1/platforms/{id}', { params: { path: { id: id.trim() }, header }, body }));
+		const { data, error: wrong } = await settle(
+			api.PUT('/v1/platforms/{id}', { params: { path: { id: id.trim() }, header }, body }),
+		);
 		busy = false;
 		error = data ? undefined : wrong;
 		if (data) {
@@ -60,17 +82,30 @@
 		<Field label={w().en} bind:value={en} />
 		<Field label={w().zh} bind:value={zh} />
 	</div>
-	{#if !was}<Segments label={w().kind} bind:value={kind} options={['app', 'os', 'crawler'].map((k) => [k, w().kinds[k] ?? k])} />{/if}
+	{#if !was}<Segments
+			label={w().kind}
+			bind:value={kind}
+			options={['app', 'os', 'crawler'].map((k) => [k, w().kinds[k] ?? k])}
+		/>{/if}
 	{#if plain}
 		<Field label={w().token} bind:value={tokens} help={w().tokenHelp} lines code />
 		<Field label={w().try} bind:value={agent} help={agent ? (found ? w().fits : w().fitsNot) : undefined} />
 	{:else}
 		<Note>{w().complex}</Note>
 	{/if}
-	{#if kind === 'app'}<Field label={w().packages} bind:value={packages} help={w().packagesHelp} lines code optional />{/if}
+	{#if kind === 'app'}<Field
+			label={w().packages}
+			bind:value={packages}
+			help={w().packagesHelp}
+			lines
+			code
+			optional
+		/>{/if}
 	{#if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#snippet actions()}
-		{#if was}<Button kind="bare" onclick={() => save(!was.retired)}>{was.retired ? w().again : w().retire}</Button>{/if}
+		{#if was}<Button kind="bare" onclick={() => save(!was.retired)}>
+				{was.retired ? w().again : w().retire}
+			</Button>{/if}
 		<Button onclick={() => (open = false)}>{common().cancel}</Button>
 		<Button kind="main" {busy} disabled={!id || !!wrongId} onclick={() => save()}>{common().save}</Button>
 	{/snippet}

@@ -29,7 +29,11 @@
 		return (language.code === 'zh' ? platform?.zh : platform?.en) || id;
 	};
 	const fits = (p: Platform) => `${p.id} ${p.en} ${p.zh}`.toLowerCase().includes(asked.trim().toLowerCase());
-	const shown = $derived(kinds.map((kind) => ({ kind, all: platforms.filter((p) => p.kind === kind && fits(p)) })).filter((group) => group.all.length));
+	const shown = $derived(
+		kinds
+			.map((kind) => ({ kind, all: platforms.filter((p) => p.kind === kind && fits(p)) }))
+			.filter((group) => group.all.length),
+	);
 
 	void read();
 
@@ -55,7 +59,12 @@
 		void platforms;
 		const timer = setTimeout(async () => {
 			const source = 'name: try\nrules:\n  - when: visit.bot\n    then: deny\n';
-			const { data } = await settle(api.POST('/v1/filters/{name}/check', { params: { path: { name: 'try' } }, body: { source, visit: { user_agent } } }));
+			const { data } = await settle(
+				api.POST('/v1/filters/{name}/check', {
+					params: { path: { name: 'try' } },
+					body: { source, visit: { user_agent } },
+				}),
+			);
 			seen = data?.verdict?.platforms ?? undefined;
 		}, 300);
 		return () => clearTimeout(timer);
@@ -66,7 +75,9 @@
 	{#if session.may('push-filter')}<a class="soft" href="/rules">{w().rules}</a><span class="soft">/</span>{/if}
 	<h1>{w().title}</h1>
 	<p class="soft">{w().how}</p>
-	{#if mayChange}<div class="actions"><Button kind="main" icon="plus" onclick={() => (edited = null)}>{w().add}</Button></div>{/if}
+	{#if mayChange}<div class="actions">
+			<Button kind="main" icon="plus" onclick={() => (edited = null)}>{w().add}</Button>
+		</div>{/if}
 </header>
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 <div class="tools">
@@ -82,16 +93,30 @@
 		<h2>{w().kinds[group.kind]}</h2>
 		<div class="grid">
 			{#each group.all as platform (platform.id)}
-				<button type="button" disabled={!mayChange} class:retired={platform.retired} onclick={() => (edited = platform)}>
+				<button
+					type="button"
+					disabled={!mayChange}
+					class:retired={platform.retired}
+					onclick={() => (edited = platform)}
+				>
 					<Glyph id={platform.id} kind={platform.kind} size={22} />
-					<span class="clip"><strong>{escapeControls(name(platform.id))}</strong><span class="hint clip">{platform.id}{platform.retired ? ` · ${w().retiredMark}` : ''}</span></span>
+					<span class="clip">
+						<strong>{escapeControls(name(platform.id))}</strong><span class="hint clip">
+							{platform.id}{platform.retired ? ` · ${w().retiredMark}` : ''}
+						</span>
+					</span>
 				</button>
 			{/each}
 		</div>
 	</section>
 {/each}
 {#if edited !== undefined}
-	<PlatformForm platform={edited} taken={platforms.map((p) => p.id)} onsaved={saved} onclose={() => (edited = undefined)} />
+	<PlatformForm
+		platform={edited}
+		taken={platforms.map((p) => p.id)}
+		onsaved={saved}
+		onclose={() => (edited = undefined)}
+	/>
 {/if}
 
 <style>

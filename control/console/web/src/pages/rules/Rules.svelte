@@ -51,7 +51,9 @@
 	const lines = $derived([...new Set((rules?.mistakes ?? []).map((m) => m.line))]);
 	/** The platform filter always has a version in force. */
 	const canRollBack = $derived(!!filter?.current && (!!filter.history?.length || filter.name !== 'platform'));
-	const asked = $derived([...new Set([...(rules?.text ?? '').matchAll(/\blists\.([a-z][a-z0-9_]*)/g)].map((m) => m[1] ?? ''))]);
+	const asked = $derived([
+		...new Set([...(rules?.text ?? '').matchAll(/\blists\.([a-z][a-z0-9_]*)/g)].map((m) => m[1] ?? '')),
+	]);
 	const version = $derived((filter?.newest ?? 0) + (rules?.changed || !filter ? 1 : 0));
 
 	catalog.load();
@@ -66,7 +68,11 @@
 				void rules.refresh();
 			}
 		}, pollInterval);
-		const stop = onReturn(() => rules?.filter && void (rules.filter.canary ? follow(rules, rules.filter.canary.version) : rules.refresh()));
+		const stop = onReturn(
+			() =>
+				rules?.filter &&
+				void (rules.filter.canary ? follow(rules, rules.filter.canary.version) : rules.refresh()),
+		);
 		return () => {
 			clearInterval(timer);
 			stop();
@@ -133,7 +139,8 @@
 	 * only while they are as this left them. */
 	async function go(way: 'canary' | 'all' | 'promote' | 'back', now = rules, seen = now?.filter, confirm?: string) {
 		const succeeded = await now?.go(way, seen, confirm);
-		if (now !== rules && rules?.filter) { // perhaps the same rules, opened again
+		if (now !== rules && rules?.filter) {
+			// perhaps the same rules, opened again
 			void rules.refresh();
 		}
 		if (!succeeded || !now?.filter) {
@@ -143,9 +150,12 @@
 		if (way === 'back') {
 			toasts.show(seen?.canary ? w().ended : w().back(made.current));
 		} else {
-			toasts.show(way === 'canary' ? w().tried(made.newest) : w().promoted(made.current), () => go('back', now, made));
+			toasts.show(way === 'canary' ? w().tried(made.newest) : w().promoted(made.current), () =>
+				go('back', now, made),
+			);
 		}
-		if (!seen) { // the first version
+		if (!seen) {
+			// the first version
 			await read();
 			route.set({ filter: made.name });
 		}
@@ -173,18 +183,35 @@
 		<Menu label={w().choose} side="left">
 			{#snippet face()}<Icon name="down" />{/snippet}
 			{#each [...(filters ?? []).map((f) => f.name), ...made.filter((m) => !filters?.some((f) => f.name === m))] as one (one)}
-				<button type="button" aria-current={one === name || undefined} onclick={() => route.set({ filter: one })}>{one}</button>
+				<button
+					type="button"
+					aria-current={one === name || undefined}
+					onclick={() => route.set({ filter: one })}
+				>
+					{one}
+				</button>
 			{/each}
 			<button type="button" onclick={create}><Icon name="plus" />{w().create}</button>
 			<a href="/rules/platforms"><Icon name="list" />{w().platforms}</a>
 		</Menu>
 		{#if filter}
 			<p class="soft">
-				{filter.current ? w().inForce(filter.current, w().onEdges((filter.edges ?? []).filter((e) => !e.canary && e.version === filter.current).length)) : w().notInForce}{#if filter.canary}, {w().onTrial(filter.canary.version)}{:else if filter.staged}, {w().waits(filter.staged)}{/if}
+				{filter.current
+					? w().inForce(
+							filter.current,
+							w().onEdges(
+								(filter.edges ?? []).filter((e) => !e.canary && e.version === filter.current).length,
+							),
+						)
+					: w().notInForce}{#if filter.canary}, {w().onTrial(filter.canary.version)}{:else if filter.staged}, {w().waits(
+						filter.staged,
+					)}{/if}
 			</p>
 		{/if}
 		<div class="actions">
-			{#if rules?.text}<Button kind="bare" icon="command" onclick={copyCommand}>{common().copyCommand}</Button>{/if}
+			{#if rules?.text}<Button kind="bare" icon="command" onclick={copyCommand}>
+					{common().copyCommand}
+				</Button>{/if}
 			{#if filter}<Button kind="tool" onclick={() => (showHistory = true)}>{w().history}</Button>{/if}
 		</div>
 	</header>
@@ -207,20 +234,42 @@
 						{/if}
 						<span class="rest"></span>
 						{#if filter?.current}
-							<button type="button" class="marks" aria-pressed={marked} onclick={() => (marked = !marked)}>{w().marks(filter.current)}</button>
+							<button
+								type="button"
+								class="marks"
+								aria-pressed={marked}
+								onclick={() => (marked = !marked)}
+							>
+								{w().marks(filter.current)}
+							</button>
 						{/if}
-						<Button kind="bare" busy={rules.busy === 'tidy'} onclick={() => rules?.tidy()}>{w().tidy}</Button>
+						<Button kind="bare" busy={rules.busy === 'tidy'} onclick={() => rules?.tidy()}>
+							{w().tidy}
+						</Button>
 					</div>
 					{#key rules}
 						<Editor
 							bind:this={editor}
-							label={w().draft(version)} bind:value={rules.text} mistakes={rules.mistakes} matches={rules.matches} visits={rules.visits}
-							against={marked ? rules.inForce : undefined} platforms={catalog.platforms.map((p) => ({ id: p.id, name: catalog.name(p.id) }))}
+							label={w().draft(version)}
+							bind:value={rules.text}
+							mistakes={rules.mistakes}
+							matches={rules.matches}
+							visits={rules.visits}
+							against={marked ? rules.inForce : undefined}
+							platforms={catalog.platforms.map((p) => ({ id: p.id, name: catalog.name(p.id) }))}
 						/>
 					{/key}
-					{#if rules.conflict}<div class="said"><Note title={w().theirs}><button type="button" class="way" onclick={() => void rules?.resume()}>{w().reload}</button></Note></div>{/if}
+					{#if rules.conflict}<div class="said">
+							<Note title={w().theirs}>
+								<button type="button" class="way" onclick={() => void rules?.resume()}>
+									{w().reload}
+								</button>
+							</Note>
+						</div>{/if}
 					{#if rules.error}<div class="said"><Note kind="bad">{errorMessage(rules.error)}</Note></div>{/if}
-					{#each rules.warnings as warning, i (i)}<div class="said"><Note>{w().atLine(warning.line)} {warning.message}</Note></div>{/each}
+					{#each rules.warnings as warning, i (i)}<div class="said">
+							<Note>{w().atLine(warning.line)} {warning.message}</Note>
+						</div>{/each}
 					<div class="foot">
 						<span class={['state', { bad: lines.length }]} role="status">
 							{#if lines.length}<Icon name="warning" />{w().problems(rules.mistakes.length, lines)}
@@ -230,8 +279,22 @@
 						{#if filter?.canary}<span class="second">{w().decide(filter.canary.version)}</span>
 						{:else if !rules.changed}<span class="second">{w().same}</span>{/if}
 						<div class="ways">
-							{#if !filter?.canary}<Button kind="bare" disabled={!rules.ready} busy={rules.busy === 'all'} onclick={() => go('all')}>{w().useNow}</Button>{/if}
-							<Button kind={filter?.canary ? 'tool' : 'main'} disabled={!rules.ready || !!filter?.canary} busy={rules.busy === 'canary'} onclick={() => go('canary')}>{w().tryOn()}</Button>
+							{#if !filter?.canary}<Button
+									kind="bare"
+									disabled={!rules.ready}
+									busy={rules.busy === 'all'}
+									onclick={() => go('all')}
+								>
+									{w().useNow}
+								</Button>{/if}
+							<Button
+								kind={filter?.canary ? 'tool' : 'main'}
+								disabled={!rules.ready || !!filter?.canary}
+								busy={rules.busy === 'canary'}
+								onclick={() => go('canary')}
+							>
+								{w().tryOn()}
+							</Button>
 						</div>
 					</div>
 				{:else if filter}
@@ -241,24 +304,54 @@
 			<aside>
 				{#if rules.surprise}
 					<Guard
-						name={rules.effectiveName} surprise={rules.surprise} current={filter?.current ?? 0} busy={rules.busy}
-						version={rules.surprise.way === 'promote' ? filter?.canary?.version || filter?.staged || version : version}
-						ontry={rules.text === undefined || filter?.canary ? undefined : () => go('canary')} onkeep={() => rules && (rules.surprise = undefined)}
-						onshow={rules.surprise.way === 'promote' && rules.changed ? undefined : (line) => editor?.show(line)}
+						name={rules.effectiveName}
+						surprise={rules.surprise}
+						current={filter?.current ?? 0}
+						busy={rules.busy}
+						version={rules.surprise.way === 'promote'
+							? filter?.canary?.version || filter?.staged || version
+							: version}
+						ontry={rules.text === undefined || filter?.canary ? undefined : () => go('canary')}
+						onkeep={() => rules && (rules.surprise = undefined)}
+						onshow={rules.surprise.way === 'promote' && rules.changed
+							? undefined
+							: (line) => editor?.show(line)}
 						onconfirm={(typed) => rules?.surprise && go(rules.surprise.way, rules, filter, typed)}
 					/>
 				{/if}
 				{#if filter?.note}<Note>{filter.note}</Note>{/if}
 				{#if rules.text !== undefined}
-					<TryOut bind:visit verdict={rules.verdict} valid={rules.valid} forecast={rules.forecast} busy={rules.busy === 'recent'} onrecent={() => void rules?.check(visit, true)} />
+					<TryOut
+						bind:visit
+						verdict={rules.verdict}
+						valid={rules.valid}
+						forecast={rules.forecast}
+						busy={rules.busy === 'recent'}
+						onrecent={() => void rules?.check(visit, true)}
+					/>
 				{/if}
 				{#each asked as list (list)}<Lists name={list} onchange={recheck} />{/each}
 				{#if filter?.canary}
 					<Trial {filter} busy={rules.busy} onpromote={() => go('promote')} onback={() => go('back')} />
 				{:else if filter && (filter.staged || canRollBack)}
 					<div class="back">
-						{#if filter.staged}<Button kind="second" busy={rules.busy === 'promote'} onclick={() => go('promote')}>{w().useNow}</Button>{/if}
-						{#if canRollBack}<Button kind="tool" icon="undo" busy={rules.busy === 'back'} onclick={() => go('back')}>{filter.history?.length ? w().returnTo(filter.history.at(-1) ?? 0) : w().withdraw(filter.current)}</Button>{/if}
+						{#if filter.staged}<Button
+								kind="second"
+								busy={rules.busy === 'promote'}
+								onclick={() => go('promote')}
+							>
+								{w().useNow}
+							</Button>{/if}
+						{#if canRollBack}<Button
+								kind="tool"
+								icon="undo"
+								busy={rules.busy === 'back'}
+								onclick={() => go('back')}
+							>
+								{filter.history?.length
+									? w().returnTo(filter.history.at(-1) ?? 0)
+									: w().withdraw(filter.current)}
+							</Button>{/if}
 					</div>
 				{/if}
 			</aside>

@@ -5,7 +5,12 @@
 	import { rulesWords as w } from './words';
 
 	/** Compares the version on trial with the one in force. */
-	let { filter, busy, onpromote, onback }: { filter: Schemas['FilterBody']; busy: string; onpromote: () => void; onback: () => void } = $props();
+	let {
+		filter,
+		busy,
+		onpromote,
+		onback,
+	}: { filter: Schemas['FilterBody']; busy: string; onpromote: () => void; onback: () => void } = $props();
 
 	type Tally = Schemas['TallyBody'];
 	const verdicts = ['passed', 'allowed', 'guided', 'routed', 'denied', 'failed'] as const;
@@ -26,7 +31,11 @@
 	const before = $derived(total(false));
 	const after = $derived(total(true));
 	const share = (tally: Tally, name: keyof Tally) => (tally.visits ? tally[name] / tally.visits : 0);
-	const rows = $derived(verdicts.filter((v) => always.includes(v) || before[v] || after[v]).map((name) => ({ name, was: share(before, name), is: share(after, name) })));
+	const rows = $derived(
+		verdicts
+			.filter((v) => always.includes(v) || before[v] || after[v])
+			.map((name) => ({ name, was: share(before, name), is: share(after, name) })),
+	);
 
 	const figure = (n: number) => `${(n * 100).toFixed(1)}%`;
 	const change = (n: number) => (Math.abs(n) < 0.0005 ? '0' : `${n > 0 ? '+' : '−'}${Math.abs(n * 100).toFixed(1)}`);
@@ -39,16 +48,28 @@
 			<State kind="live">{w().live}</State>
 		</header>
 		<p class="second">{after.visits ? w().sees(after.visits, before.visits) : w().none}</p>
-		<p class="legend second"><i></i>{w().version(filter.current).toLowerCase()}<i class="now"></i>{w().version(trial.version).toLowerCase()}</p>
+		<p class="legend second">
+			<i></i>{w().version(filter.current).toLowerCase()}<i class="now"></i>{w()
+				.version(trial.version)
+				.toLowerCase()}
+		</p>
 		<ul>
 			{#each rows as row (row.name)}
 				<li class:broken={row.name === 'failed' && row.is > row.was}>
 					<span>{w().shares[row.name]}</span>
 					<svg viewBox="0 0 100 18" preserveAspectRatio="none" aria-hidden="true">
 						{#if row.was}<rect width={Math.max(row.was * 100, 0.8)} height="7" rx="0.8" />{/if}
-						{#if row.is}<rect class="now" y="10" width={Math.max(row.is * 100, 0.8)} height="8" rx="0.8" />{/if}
+						{#if row.is}<rect
+								class="now"
+								y="10"
+								width={Math.max(row.is * 100, 0.8)}
+								height="8"
+								rx="0.8"
+							/>{/if}
 					</svg>
-					<span class="soft">{figure(row.was)}</span><strong>{figure(row.is)}</strong><span class="soft">{change(row.is - row.was)}</span>
+					<span class="soft">{figure(row.was)}</span><strong>{figure(row.is)}</strong><span class="soft">
+						{change(row.is - row.was)}
+					</span>
 				</li>
 			{/each}
 		</ul>

@@ -22,12 +22,26 @@
 	const kept = 'rules-visit';
 	const who = [
 		visitors[1],
-		{ id: 'qq' as const, agent: `${visitors[3]?.agent.replace('Chrome/137', 'Version/4.0 Chrome/137')} V1_AND_SQ_9.1.5_8200_YYB_D QQ/9.1.5.20905 NetType/WIFI` },
-		visitors[2], visitors[4], visitors[5],
+		{
+			id: 'qq' as const,
+			agent: `${visitors[3]?.agent.replace('Chrome/137', 'Version/4.0 Chrome/137')} V1_AND_SQ_9.1.5_8200_YYB_D QQ/9.1.5.20905 NetType/WIFI`,
+		},
+		visitors[2],
+		visitors[4],
+		visitors[5],
 	].filter((v) => v !== undefined);
 	const name = (id: string) => (id === 'qq' ? 'QQ' : visitorWords().names[id as 'ios']);
 
-	const form = $state(recall(kept, { who: 'wechat', hour: String(new Date().getHours()), country: 'CN', slug: '', from: '', address: '' }));
+	const form = $state(
+		recall(kept, {
+			who: 'wechat',
+			hour: String(new Date().getHours()),
+			country: 'CN',
+			slug: '',
+			from: '',
+			address: '',
+		}),
+	);
 	let shown = $state(false);
 
 	$effect(() => {
@@ -59,9 +73,32 @@
 	<div class="facts">
 		<label><span>{w().hour}</span><input bind:value={form.hour} inputmode="numeric" maxlength="2" /></label>
 		<label><span>{w().country}</span><input bind:value={form.country} maxlength="2" /></label>
-		<label><span>{w().link}</span><input bind:value={form.slug} maxlength="128" autocapitalize="off" spellcheck="false" /></label>
-		<label class="wide"><span>{w().from}</span><input bind:value={form.from} inputmode="url" maxlength="4096" autocapitalize="off" spellcheck="false" placeholder="example.com" /></label>
-		<label><span>{w().address}</span><input bind:value={form.address} maxlength="45" autocapitalize="off" spellcheck="false" /></label>
+		<label>
+			<span>{w().link}</span><input
+				bind:value={form.slug}
+				maxlength="128"
+				autocapitalize="off"
+				spellcheck="false"
+			/>
+		</label>
+		<label class="wide">
+			<span>{w().from}</span><input
+				bind:value={form.from}
+				inputmode="url"
+				maxlength="4096"
+				autocapitalize="off"
+				spellcheck="false"
+				placeholder="example.com"
+			/>
+		</label>
+		<label>
+			<span>{w().address}</span><input
+				bind:value={form.address}
+				maxlength="45"
+				autocapitalize="off"
+				spellcheck="false"
+			/>
+		</label>
 	</div>
 	<div class="verdict" role="status">
 		{#if verdict}
@@ -69,7 +106,11 @@
 			{#if verdict.error}
 				<p class="second">{escapeControls(verdict.error)}</p>
 			{:else if verdict.rule}
-				<p class="second">{w().byRule(verdict.rule)}, {escapeControls(verdict.name ?? '')}{verdict.url ? ` → ${escapeControls(verdict.url)}` : ''}</p>
+				<p class="second">
+					{w().byRule(verdict.rule)}, {escapeControls(verdict.name ?? '')}{verdict.url
+						? ` → ${escapeControls(verdict.url)}`
+						: ''}
+				</p>
 			{/if}
 		{:else if !valid}
 			<p class="soft">{w().firstRight}</p>
@@ -82,13 +123,25 @@
 				{:else if !forecast.visits}{w().noVisits}
 				{:else}{w().recent(forecast.visits)}<strong>{w().differ(forecast.changed)}</strong>{/if}
 			</p>
-			{#if forecast.examples?.length}<Button kind="bare" onclick={() => (shown = !shown)}>{shown ? w().hide : w().show}</Button>{/if}
+			{#if forecast.examples?.length}<Button kind="bare" onclick={() => (shown = !shown)}>
+					{shown ? w().hide : w().show}
+				</Button>{/if}
 		</div>
 		{#if forecast.missing_facts?.length}<p class="hint">{w().lacks(forecast.missing_facts.join(', '))}</p>{/if}
 		{#if shown}
 			<ul>
 				{#each forecast.examples ?? [] as example, i (i)}
-					<li><strong>{escapeControls(outcome(example.before))} → {escapeControls(outcome(example.after))}</strong><span class="second">{escapeControls([catalog.name(example.platform), example.country !== 'ZZ' && example.country].filter(Boolean).join(', '))}</span><span class="hint clip">{escapeControls(example.user_agent)}</span></li>
+					<li>
+						<strong>
+							{escapeControls(outcome(example.before))} → {escapeControls(outcome(example.after))}
+						</strong><span class="second">
+							{escapeControls(
+								[catalog.name(example.platform), example.country !== 'ZZ' && example.country]
+									.filter(Boolean)
+									.join(', '),
+							)}
+						</span><span class="hint clip">{escapeControls(example.user_agent)}</span>
+					</li>
 				{/each}
 			</ul>
 		{/if}

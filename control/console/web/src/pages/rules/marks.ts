@@ -1,7 +1,14 @@
 // The editor's decorations: errors at their position, each explained on a line below, and
 // differences from another version.
 import { RangeSet, StateEffect, StateField, type EditorState, type Extension, type Range } from '@codemirror/state';
-import { Decoration, EditorView, GutterMarker, gutterLineClass, WidgetType, type DecorationSet } from '@codemirror/view';
+import {
+	Decoration,
+	EditorView,
+	GutterMarker,
+	gutterLineClass,
+	WidgetType,
+	type DecorationSet,
+} from '@codemirror/view';
 import type { Schemas } from '../../api/client';
 import { escapeControls, number } from '../../text/format';
 import { changes } from './changes';
@@ -54,7 +61,10 @@ class Explained extends WidgetType {
 
 /** What a rule did, at the right of its first line. */
 class Matched extends WidgetType {
-	constructor(readonly text: string, readonly kind: string) {
+	constructor(
+		readonly text: string,
+		readonly kind: string,
+	) {
 		super();
 	}
 
@@ -98,17 +108,26 @@ function draw({ doc }: EditorState, { mistakes, matches, visits, against }: Mark
 	const all: Range<Decoration>[] = [];
 	for (const m of matches) {
 		if ((m.never || visits || m.total) && m.line <= doc.lines) {
-			const text = m.never ? w().matched.never : `${m.example && innerWidth >= 720 ? `${escapeControls(m.example)}  ` : ''}${number(m.visits)}${m.total ? w().matched.total(m.total, m.beyond ?? 0) : ''}`;
+			const text = m.never
+				? w().matched.never
+				: `${m.example && innerWidth >= 720 ? `${escapeControls(m.example)}  ` : ''}${number(m.visits)}${m.total ? w().matched.total(m.total, m.beyond ?? 0) : ''}`;
 			const kind = m.never ? 'never' : m.visits * 2 > visits ? 'most' : '';
 			all.push(Decoration.widget({ widget: new Matched(text, kind), side: 1 }).range(doc.line(m.line).to));
 		}
 	}
 	for (const mistake of mistakes) {
 		const line = doc.line(Math.min(Math.max(mistake.line, 1), doc.lines));
-		const before = Array.from(line.text).slice(0, mistake.column - 1).join('');
+		const before = Array.from(line.text)
+			.slice(0, mistake.column - 1)
+			.join('');
 		const word = /^("[^"]*"?|[\w.-]+|.)/.exec(line.text.slice(before.length))?.[0].length;
 		if (word) {
-			all.push(Decoration.mark({ class: 'suodi-wrong' }).range(line.from + before.length, line.from + before.length + word));
+			all.push(
+				Decoration.mark({ class: 'suodi-wrong' }).range(
+					line.from + before.length,
+					line.from + before.length + word,
+				),
+			);
 		}
 		all.push(Decoration.widget({ widget: new Explained(mistake), side: 1, block: true }).range(line.to));
 	}
@@ -119,7 +138,13 @@ function draw({ doc }: EditorState, { mistakes, matches, visits, against }: Mark
 		}
 		for (const [n, gone] of found.gone) {
 			const last = n > doc.lines;
-			all.push(Decoration.widget({ widget: new Gone(gone.map(escapeControls).join('\n')), side: last ? 2 : -1, block: true }).range(last ? doc.length : doc.line(n).from));
+			all.push(
+				Decoration.widget({
+					widget: new Gone(gone.map(escapeControls).join('\n')),
+					side: last ? 2 : -1,
+					block: true,
+				}).range(last ? doc.length : doc.line(n).from),
+			);
 		}
 	}
 	return Decoration.set(all, true);

@@ -45,7 +45,11 @@ export class Rules {
 	private turn = 0;
 
 	/** taken has the names of the other filters. */
-	constructor(readonly name: string, readonly isNew: boolean, private readonly taken: string[]) {}
+	constructor(
+		readonly name: string,
+		readonly isNew: boolean,
+		private readonly taken: string[],
+	) {}
 
 	/** The filter's name. Until they are pushed, new rules can set it in their text. */
 	get effectiveName(): string {
@@ -77,7 +81,8 @@ export class Rules {
 
 	async open(): Promise<void> {
 		const { text, base } = recall(this.draftKey, { text: '', base: 0 });
-		if (this.isNew && !this.filter && !this.conflict) { // otherwise rules with this name have been pushed
+		if (this.isNew && !this.filter && !this.conflict) {
+			// otherwise rules with this name have been pushed
 			this.text = text || beginning(this.name);
 			return;
 		}
@@ -85,7 +90,10 @@ export class Rules {
 			return;
 		}
 		const { newest, current } = this.filter;
-		const [last, used] = await Promise.all([this.source(newest), current && current !== newest ? this.source(current) : undefined]);
+		const [last, used] = await Promise.all([
+			this.source(newest),
+			current && current !== newest ? this.source(current) : undefined,
+		]);
 		this.newest = last ?? '';
 		this.inForce = current === newest ? last : used;
 		this.base = (text && base) || newest;
@@ -101,13 +109,20 @@ export class Rules {
 	}
 
 	async source(version: number): Promise<string | undefined> {
-		const { data } = await settle(api.GET('/v1/filters/{name}/versions/{version}/source', { params: { path: { name: this.effectiveName, version } }, parseAs: 'text' }));
+		const { data } = await settle(
+			api.GET('/v1/filters/{name}/versions/{version}/source', {
+				params: { path: { name: this.effectiveName, version } },
+				parseAs: 'text',
+			}),
+		);
 		return data as string | undefined;
 	}
 
 	/** Reloads the filter's state, and its source if someone else has changed it. */
 	async refresh(): Promise<boolean> {
-		const { data, error } = await settle(api.GET('/v1/filters/{name}', { params: { path: { name: this.effectiveName } } }));
+		const { data, error } = await settle(
+			api.GET('/v1/filters/{name}', { params: { path: { name: this.effectiveName } } }),
+		);
 		if (data && !this.busy) {
 			const before = this.filter;
 			this.filter = data;
@@ -155,7 +170,12 @@ export class Rules {
 		if (recent) {
 			this.busy = 'recent';
 		}
-		const { data, error } = await settle(api.POST('/v1/filters/{name}/check', { params: { path: { name: this.effectiveName } }, body: { source, visit, recent } }));
+		const { data, error } = await settle(
+			api.POST('/v1/filters/{name}/check', {
+				params: { path: { name: this.effectiveName } },
+				body: { source, visit, recent },
+			}),
+		);
 		if (recent) {
 			this.busy = '';
 		}
@@ -175,7 +195,12 @@ export class Rules {
 	/** Counts what each rule does to recent visits. */
 	async count(): Promise<void> {
 		const source = this.text ?? '';
-		const { data } = await settle(api.POST('/v1/filters/{name}/check', { params: { path: { name: this.effectiveName } }, body: { source, recent: true } }));
+		const { data } = await settle(
+			api.POST('/v1/filters/{name}/check', {
+				params: { path: { name: this.effectiveName } },
+				body: { source, recent: true },
+			}),
+		);
 		if (data && this.text === source) {
 			[this.matches, this.visits] = [data.forecast?.rules ?? [], data.forecast?.visits ?? 0];
 		}
@@ -184,7 +209,12 @@ export class Rules {
 	async tidy(): Promise<void> {
 		const source = this.text ?? '';
 		this.busy = 'tidy';
-		const { data } = await settle(api.POST('/v1/filters/{name}/check', { params: { path: { name: this.effectiveName } }, body: { source, format: true } }));
+		const { data } = await settle(
+			api.POST('/v1/filters/{name}/check', {
+				params: { path: { name: this.effectiveName } },
+				body: { source, format: true },
+			}),
+		);
 		this.busy = '';
 		if (data?.formatted && this.text === source) {
 			this.text = data.formatted;
@@ -208,7 +238,16 @@ export class Rules {
 		} else if (way === 'promote') {
 			asked = api.POST('/v1/filters/{name}/promote', { params: { path, header }, body: confirmed });
 		} else {
-			asked = api.POST('/v1/filters/{name}', { params: { path, header: { ...header, 'Content-Type': 'application/yaml' }, query: { promote: way, ...confirmed } }, headers: { 'Content-Type': 'application/yaml' }, body: sent ?? '', bodySerializer: (body) => body as string });
+			asked = api.POST('/v1/filters/{name}', {
+				params: {
+					path,
+					header: { ...header, 'Content-Type': 'application/yaml' },
+					query: { promote: way, ...confirmed },
+				},
+				headers: { 'Content-Type': 'application/yaml' },
+				body: sent ?? '',
+				bodySerializer: (body) => body as string,
+			});
 		}
 		const { data, error } = await settle<{ data?: Filter; error?: unknown }>(asked);
 		this.busy = '';
@@ -219,7 +258,11 @@ export class Rules {
 		}
 		if (needsConfirmation(error)) {
 			const { detail, errors } = error as Problem;
-			this.surprise = { way, detail: detail ?? '', forecast: (errors?.[0]?.value as Surprise['forecast']) ?? undefined };
+			this.surprise = {
+				way,
+				detail: detail ?? '',
+				forecast: (errors?.[0]?.value as Surprise['forecast']) ?? undefined,
+			};
 			return false;
 		}
 		this.conflict ||= statusOf(error) === 412;

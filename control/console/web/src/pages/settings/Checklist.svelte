@@ -26,7 +26,9 @@
 
 	async function read() {
 		const [checked, files, lists] = await Promise.all([
-			settle(api.GET('/v1/domains/{domain}/check', { params: { path } })), settle(api.GET('/v1/domains/{domain}/files', { params: { path } })), settle(api.GET('/v1/blocklists')),
+			settle(api.GET('/v1/domains/{domain}/check', { params: { path } })),
+			settle(api.GET('/v1/domains/{domain}/files', { params: { path } })),
+			settle(api.GET('/v1/blocklists')),
 		]);
 		error = checked.error;
 		if (!checked.data) {
@@ -35,10 +37,19 @@
 		const file = files.data?.files?.find((f) => wechat.test(f.path));
 		const blocked = (lists.data?.lists ?? []).reduce((n, list) => n + list.hosts + list.urls, 0);
 		const own = [
-			{ name: 'wechat', result: file ? 'ok' : 'advice', detail: file ? w().domains.found(file.path) : w().domains.wechatHow },
-			{ name: 'destinations', result: blocked ? 'ok' : 'advice', detail: blocked ? w().domains.blocked(blocked) : w().domains.blocklistsHow },
+			{
+				name: 'wechat',
+				result: file ? 'ok' : 'advice',
+				detail: file ? w().domains.found(file.path) : w().domains.wechatHow,
+			},
+			{
+				name: 'destinations',
+				result: blocked ? 'ok' : 'advice',
+				detail: blocked ? w().domains.blocked(blocked) : w().domains.blocklistsHow,
+			},
 		];
-		const place = (check: { name: string }) => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
+		const place = (check: { name: string }) =>
+			order.includes(check.name) ? order.indexOf(check.name) : order.length;
 		checks = [...(checked.data.checks ?? []), ...own].sort((a, b) => place(a) - place(b));
 	}
 
@@ -50,7 +61,9 @@
 		const answer = await settle(
 			api.PUT('/v1/domains/{domain}/files/{path}', {
 				params: { path: { domain: name, path: file.name }, header: { 'Idempotency-Key': onceKey() } },
-				headers: { 'Content-Type': 'application/octet-stream' }, body: file as unknown as string, bodySerializer: (body) => body as unknown as Blob,
+				headers: { 'Content-Type': 'application/octet-stream' },
+				body: file as unknown as string,
+				bodySerializer: (body) => body as unknown as Blob,
 			}),
 		);
 		await read();
@@ -67,7 +80,14 @@
 				<div>
 					<strong>{w().domains.checks[check.name] ?? check.name}</strong>
 					<p class="second">{escapeControls(check.detail)}</p>
-					{#if check.name === 'wechat'}<label class="way">{w().domains.upload}<input class="visually-hidden" type="file" accept=".txt" onchange={upload} /></label>{/if}
+					{#if check.name === 'wechat'}<label class="way">
+							{w().domains.upload}<input
+								class="visually-hidden"
+								type="file"
+								accept=".txt"
+								onchange={upload}
+							/>
+						</label>{/if}
 				</div>
 				<State kind={looks[check.result as 'ok'] ?? 'paused'}>{w().domains[check.result as 'ok']}</State>
 			</li>

@@ -5,7 +5,13 @@
 	import { settingsWords as w } from './words';
 
 	/** Asks before a deletion that cannot be undone. */
-	let { title, how, verb, onyes, onclose }: { title: string; how: string; verb?: string; onyes: () => Promise<void>; onclose: () => void } = $props();
+	let {
+		title,
+		how,
+		verb,
+		onyes,
+		onclose,
+	}: { title: string; how: string; verb?: string; onyes: () => Promise<void>; onclose: () => void } = $props();
 
 	let busy = $state(false);
 	async function yes() {

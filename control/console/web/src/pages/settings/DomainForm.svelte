@@ -15,14 +15,17 @@
 	import { settingsWords as w } from './words';
 
 	/** Edits a domain; null: adds one. */
-	let { domain, onsaved, onclose }: { domain: Domain | null; onsaved: (name: string) => void; onclose: () => void } = $props();
+	let { domain, onsaved, onclose }: { domain: Domain | null; onsaved: (name: string) => void; onclose: () => void } =
+		$props();
 
 	const was = untrack(() => domain);
 	const texts = ['page_name', 'footer_text', 'footer_url', 'base_url', 'not_found_url', 'root_url'] as const;
 
 	let open = $state(true);
 	let name = $state(was?.name ?? '');
-	const fields = $state(Object.fromEntries(texts.map((t) => [t, was?.[t] ?? ''])) as Record<(typeof texts)[number], string>);
+	const fields = $state(
+		Object.fromEntries(texts.map((t) => [t, was?.[t] ?? ''])) as Record<(typeof texts)[number], string>,
+	);
 	/** As people name it: a city's. */
 	let zone = $state(was && !was.time_zone ? '' : zoneName(was?.time_zone ?? ownZone));
 	/** Capital letters make no difference: new domains begin like that. */
@@ -33,7 +36,13 @@
 	let wrongZone = $state(false);
 	let busy = $state(false);
 	let error: unknown = $state.raw();
-	const host = $derived(name.trim().toLowerCase().replace(/^https?:\/\//, '').replace(/\/.*$/, ''));
+	const host = $derived(
+		name
+			.trim()
+			.toLowerCase()
+			.replace(/^https?:\/\//, '')
+			.replace(/\/.*$/, ''),
+	);
 
 	async function save() {
 		const known = was?.time_zone && zone === zoneName(was.time_zone) ? was.time_zone : zoneOf(zone); // the list may lack one that was set elsewhere
@@ -60,7 +69,9 @@
 			}
 		}
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(was) };
-		const { data, error: wrong } = await settle(api.PUT('/v1/domains/{domain}', { params: { path: { domain: host }, header }, body }));
+		const { data, error: wrong } = await settle(
+			api.PUT('/v1/domains/{domain}', { params: { path: { domain: host }, header }, body }),
+		);
 		busy = false;
 		error = data ? undefined : wrong;
 		if (data) {
@@ -74,22 +85,60 @@
 
 <Dialog bind:open title={was?.name ?? w().domains.add} wide {onclose}>
 	{#if !was}
-		<Field label={w().domains.name} bind:value={name} help={w().domains.nameHelp} error={isTaken(error) ? w().taken(host) : undefined} oninput={() => (error = undefined)} />
+		<Field
+			label={w().domains.name}
+			bind:value={name}
+			help={w().domains.nameHelp}
+			error={isTaken(error) ? w().taken(host) : undefined}
+			oninput={() => (error = undefined)}
+		/>
 		{#if host.includes('.')}<Note title={w().domains.dns}>{w().domains.dnsHow(host)}</Note>{/if}
 	{/if}
 	<div class="two">
-		<Field label={w().domains.zone} bind:value={zone} list="zones" placeholder="UTC" help={w().domains.zoneHelp} error={wrongZone ? w().domains.noZone : fieldError(error, 'time_zone')} oninput={() => (wrongZone = false)} />
-		<Field label={w().domains.base} bind:value={fields.base_url} help={w().domains.baseHelp} error={fieldError(error, 'base_url')} />
+		<Field
+			label={w().domains.zone}
+			bind:value={zone}
+			list="zones"
+			placeholder="UTC"
+			help={w().domains.zoneHelp}
+			error={wrongZone ? w().domains.noZone : fieldError(error, 'time_zone')}
+			oninput={() => (wrongZone = false)}
+		/>
+		<Field
+			label={w().domains.base}
+			bind:value={fields.base_url}
+			help={w().domains.baseHelp}
+			error={fieldError(error, 'base_url')}
+		/>
 		<Field label={w().domains.page} bind:value={fields.page_name} error={fieldError(error, 'page_name')} />
 		<Field label={w().domains.footer} bind:value={fields.footer_text} error={fieldError(error, 'footer_text')} />
-		<Field label={w().domains.footerUrl} bind:value={fields.footer_url} placeholder="https://beian.miit.gov.cn/" error={fieldError(error, 'footer_url')} />
-		<Field label={w().domains.missing} bind:value={fields.not_found_url} help={w().domains.empty} error={fieldError(error, 'not_found_url')} />
-		<Field label={w().domains.root} bind:value={fields.root_url} help={w().domains.empty} error={fieldError(error, 'root_url')} />
+		<Field
+			label={w().domains.footerUrl}
+			bind:value={fields.footer_url}
+			placeholder="https://beian.miit.gov.cn/"
+			error={fieldError(error, 'footer_url')}
+		/>
+		<Field
+			label={w().domains.missing}
+			bind:value={fields.not_found_url}
+			help={w().domains.empty}
+			error={fieldError(error, 'not_found_url')}
+		/>
+		<Field
+			label={w().domains.root}
+			bind:value={fields.root_url}
+			help={w().domains.empty}
+			error={fieldError(error, 'root_url')}
+		/>
 	</div>
-	<datalist id="zones">{#each zones as one (one)}<option value={zoneName(one)}>{zoneHint(one)}</option>{/each}</datalist>
+	<datalist id="zones">
+		{#each zones as one (one)}<option value={zoneName(one)}>{zoneHint(one)}</option>{/each}
+	</datalist>
 	<label><input type="checkbox" bind:checked={main} />{w().domains.makeDefault}</label>
 	<label><input type="checkbox" bind:checked={fold} />{w().domains.fold}</label>
-	{#if was && fold !== (was.fold_case ?? false)}<p class="second">{fold ? w().domains.folds : w().domains.unfolds}</p>{/if}
+	{#if was && fold !== (was.fold_case ?? false)}<p class="second">
+			{fold ? w().domains.folds : w().domains.unfolds}
+		</p>{/if}
 	<label><input type="checkbox" bind:checked={look} />{w().domains.destinations}</label>
 	<label><input type="checkbox" bind:checked={guests} />{w().domains.guests}</label>
 	{#if guests}<p class="second">{w().domains.guestsHow(`${was?.guest_url ?? location.origin}/guest`)}</p>{/if}

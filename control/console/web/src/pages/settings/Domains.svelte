@@ -30,10 +30,32 @@
 	}
 </script>
 
-<SettingsList title={w().parts.domains ?? ''} add={w().domains.add} rows={domains} {error} none={w().domains.none} noneHow={w().domains.noneHow} key={(d: Domain) => d.name} onadd={() => (edited = null)}>
+<SettingsList
+	title={w().parts.domains ?? ''}
+	add={w().domains.add}
+	rows={domains}
+	{error}
+	none={w().domains.none}
+	noneHow={w().domains.noneHow}
+	key={(d: Domain) => d.name}
+	onadd={() => (edited = null)}
+>
 	{#snippet row(domain: Domain)}
-		<div><strong>{domain.name}</strong>{#if domain.default}<span class="second">&ensp;{w().domains.default}</span>{/if}<p class="second">{host(domain)} · {zoneName(domain.time_zone)}{domain.page_name ? ` · ${domain.page_name}` : ''}</p></div>
-		<Button kind="bare" pressed={checked === domain.name} onclick={() => (checked = checked === domain.name ? '' : domain.name)}>{w().domains.check}</Button>
+		<div>
+			<strong>{domain.name}</strong>{#if domain.default}<span class="second">
+					&ensp;{w().domains.default}
+				</span>{/if}
+			<p class="second">
+				{host(domain)} · {zoneName(domain.time_zone)}{domain.page_name ? ` · ${domain.page_name}` : ''}
+			</p>
+		</div>
+		<Button
+			kind="bare"
+			pressed={checked === domain.name}
+			onclick={() => (checked = checked === domain.name ? '' : domain.name)}
+		>
+			{w().domains.check}
+		</Button>
 		<Button onclick={() => (edited = domain)} label={`${w().change} ${domain.name}`}>{w().change}</Button>
 		{#if checked === domain.name}<div class="whole"><Checklist {domain} /></div>{/if}
 	{/snippet}

@@ -27,14 +27,30 @@
 
 	function show(mail?: Schemas['MailBody']) {
 		stored = mail ?? stored;
-		const port = stored?.host && stored.port && stored.port !== ports[stored.security ?? 'starttls'] ? `:${stored.port}` : '';
-		f = { host: (stored?.host ?? '') + port, security: stored?.security ?? 'starttls', user: stored?.user ?? '', from: stored?.from ?? '' };
+		const port =
+			stored?.host && stored.port && stored.port !== ports[stored.security ?? 'starttls']
+				? `:${stored.port}`
+				: '';
+		f = {
+			host: (stored?.host ?? '') + port,
+			security: stored?.security ?? 'starttls',
+			user: stored?.user ?? '',
+			from: stored?.from ?? '',
+		};
 	}
 
 	async function save() {
 		const [, host = f.host.trim(), port] = /^([^:]+):(\d+)$/.exec(f.host.trim()) ?? [];
-		const body = { ...f, host, ...(port && { port: Number(port) }), security: f.security as 'tls', ...(password && { password }) };
-		const answer = await settle(api.PUT('/v1/mail', { params: { header: { 'Idempotency-Key': onceKey(), ...ifMatch(stored) } }, body }));
+		const body = {
+			...f,
+			host,
+			...(port && { port: Number(port) }),
+			security: f.security as 'tls',
+			...(password && { password }),
+		};
+		const answer = await settle(
+			api.PUT('/v1/mail', { params: { header: { 'Idempotency-Key': onceKey(), ...ifMatch(stored) } }, body }),
+		);
 		wrong = answer.error;
 		if (answer.data) {
 			show(answer.data);
@@ -54,18 +70,55 @@
 
 <h2>{p().mail}</h2>
 <p class="soft">{p().mailHow}</p>
-<form onsubmit={(event) => { event.preventDefault(); void save(); }}>
-	<Field label={p().host} bind:value={f.host} placeholder="smtp.example.com" help={p().hostHelp} error={fieldError(wrong, 'host') ?? fieldError(wrong, 'port')} />
+<form
+	onsubmit={(event) => {
+		event.preventDefault();
+		void save();
+	}}
+>
+	<Field
+		label={p().host}
+		bind:value={f.host}
+		placeholder="smtp.example.com"
+		help={p().hostHelp}
+		error={fieldError(wrong, 'host') ?? fieldError(wrong, 'port')}
+	/>
 	<Segments label={p().security} bind:value={f.security} options={Object.entries(p().securities)} />
 	<Field label={p().user} bind:value={f.user} optional />
-	<Field label={p().password} bind:value={password} type="password" autocomplete="new-password" optional help={stored?.has_password ? w().webhooks.secretHelp : undefined} error={fieldError(wrong, 'password')} />
-	<Field label={p().from} bind:value={f.from} placeholder="Suodi <links@example.com>" error={fieldError(wrong, 'from')} />
-	{#if wrong && !onlyAt(wrong, ['host', 'port', 'password', 'from'])}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
+	<Field
+		label={p().password}
+		bind:value={password}
+		type="password"
+		autocomplete="new-password"
+		optional
+		help={stored?.has_password ? w().webhooks.secretHelp : undefined}
+		error={fieldError(wrong, 'password')}
+	/>
+	<Field
+		label={p().from}
+		bind:value={f.from}
+		placeholder="Suodi <links@example.com>"
+		error={fieldError(wrong, 'from')}
+	/>
+	{#if wrong && !onlyAt(wrong, ['host', 'port', 'password', 'from'])}<Note kind="bad">
+			{errorMessage(wrong)}
+		</Note>{/if}
 	<Button kind="main" type="submit" disabled={!f.host.trim() && !stored?.host}>{common().save}</Button>
 </form>
 {#if stored?.host}
-	<form onsubmit={(event) => { event.preventDefault(); void test(); }}>
-		<Field label={p().to} bind:value={to} type="email" error={fieldError(unsent, 'to')} oninput={() => (unsent = undefined)} />
+	<form
+		onsubmit={(event) => {
+			event.preventDefault();
+			void test();
+		}}
+	>
+		<Field
+			label={p().to}
+			bind:value={to}
+			type="email"
+			error={fieldError(unsent, 'to')}
+			oninput={() => (unsent = undefined)}
+		/>
 		{#if unsent && !onlyAt(unsent, ['to'])}<Note kind="bad">{errorMessage(unsent)}</Note>{/if}
 		<Button type="submit" disabled={!to.trim()}>{p().test}</Button>
 	</form>

@@ -36,7 +36,18 @@
 
 	let kind = $state('openid');
 	let secret = $state('');
-	let f = $state({ name: '', title: '', issuer: '', client_id: '', groups: '', header: '', networks: '', roles: '', trust_addresses: false, only: false });
+	let f = $state({
+		name: '',
+		title: '',
+		issuer: '',
+		client_id: '',
+		groups: '',
+		header: '',
+		networks: '',
+		roles: '',
+		trust_addresses: false,
+		only: false,
+	});
 
 	void read();
 
@@ -46,27 +57,46 @@
 	}
 
 	/** A role as a line of text: "marketing = editor of go.example.com". */
-	const line = (r: GroupRole) => `${r.group ?? '*'} = ${r.role}${r.domain ? ` of ${r.domain}` : ''}${r.space ? ` in ${r.space}` : ''}`;
+	const line = (r: GroupRole) =>
+		`${r.group ?? '*'} = ${r.role}${r.domain ? ` of ${r.domain}` : ''}${r.space ? ` in ${r.space}` : ''}`;
 
 	const asRole = /^(.*?)\s*=\s*(owner|editor|member|creator|viewer)(?:\s+of\s+(\S+))?(?:\s+in\s+(\S+))?$/;
 
 	function roleOf(text: string): GroupRole {
 		const [, group = '', role = '', domain, space] = asRole.exec(text) ?? [];
 		const same = edited?.roles?.find((r) => line(r) === text); // tags and templates are not in the line
-		return same ?? { role: role as 'viewer', ...(group !== '*' && { group }), ...(domain && { domain }), ...(space && { space }) };
+		return (
+			same ?? {
+				role: role as 'viewer',
+				...(group !== '*' && { group }),
+				...(domain && { domain }),
+				...(space && { space }),
+			}
+		);
 	}
 
 	function edit(one: Provider | null) {
 		[badName, badRole, noGroups] = [false, undefined, false];
 		[edited, wrong, secret, kind] = [one, undefined, '', one?.header ? 'proxy' : 'openid'];
 		f = {
-			name: one?.name ?? '', title: one?.title ?? '', issuer: one?.issuer ?? '', client_id: one?.client_id ?? '', groups: one?.groups ?? '', header: one?.header ?? '',
-			networks: one?.networks?.join(' ') ?? '', roles: one?.roles?.map(line).join('\n') ?? '', trust_addresses: one?.trust_addresses ?? false, only: one?.only ?? false,
+			name: one?.name ?? '',
+			title: one?.title ?? '',
+			issuer: one?.issuer ?? '',
+			client_id: one?.client_id ?? '',
+			groups: one?.groups ?? '',
+			header: one?.header ?? '',
+			networks: one?.networks?.join(' ') ?? '',
+			roles: one?.roles?.map(line).join('\n') ?? '',
+			trust_addresses: one?.trust_addresses ?? false,
+			only: one?.only ?? false,
 		};
 	}
 
 	async function save() {
-		const lines = f.roles.split('\n').map((one) => one.trim()).filter(Boolean);
+		const lines = f.roles
+			.split('\n')
+			.map((one) => one.trim())
+			.filter(Boolean);
 		f.name = edited?.name ?? idOf(f.name);
 		badName = !f.name;
 		badRole = lines.find((one) => !asRole.test(one));
@@ -77,9 +107,17 @@
 		}
 		busy = true;
 		const { name, networks, roles: _, issuer, client_id, header, ...rest } = f;
-		const by = kind === 'proxy' ? { header: header.trim(), networks: networks.split(/[\s,]+/).filter(Boolean) } : { issuer: issuer.trim(), client_id: client_id.trim(), ...(secret && { client_secret: secret }) };
+		const by =
+			kind === 'proxy'
+				? { header: header.trim(), networks: networks.split(/[\s,]+/).filter(Boolean) }
+				: { issuer: issuer.trim(), client_id: client_id.trim(), ...(secret && { client_secret: secret }) };
 		const body = { ...rest, ...by, ...(edited?.scopes && { scopes: edited.scopes }), roles: lines.map(roleOf) };
-		const answer = await settle(api.PUT('/v1/providers/{name}', { params: { path: { name: name.trim() }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(edited) } }, body }));
+		const answer = await settle(
+			api.PUT('/v1/providers/{name}', {
+				params: { path: { name: name.trim() }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(edited) } },
+				body,
+			}),
+		);
 		[busy, wrong] = [false, answer.error];
 		if (answer.data) {
 			edited = undefined;
@@ -91,15 +129,34 @@
 	}
 
 	async function remove(one: Provider) {
-		const answer = await settle(api.DELETE('/v1/providers/{name}', { params: { path: { name: one.name }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.DELETE('/v1/providers/{name}', {
+				params: { path: { name: one.name }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		await read();
 		error = answer.error ?? error;
 	}
 </script>
 
-<SettingsList title={p().title} add={p().add} rows={providers} {error} none={p().none} noneHow={p().noneHow} key={(one: Provider) => one.name} onadd={() => edit(null)}>
+<SettingsList
+	title={p().title}
+	add={p().add}
+	rows={providers}
+	{error}
+	none={p().none}
+	noneHow={p().noneHow}
+	key={(one: Provider) => one.name}
+	onadd={() => edit(null)}
+>
 	{#snippet row(one: Provider)}
-		<div><strong>{escapeControls(one.title || one.name)}</strong><p class="second">{escapeControls(one.issuer || one.header || '')}{one.only ? ` · ${p().onlyShort}` : ''}</p>{#if one.needs_approval}<p class="second">{p().needsApproval}</p>{/if}</div>
+		<div>
+			<strong>{escapeControls(one.title || one.name)}</strong>
+			<p class="second">
+				{escapeControls(one.issuer || one.header || '')}{one.only ? ` · ${p().onlyShort}` : ''}
+			</p>
+			{#if one.needs_approval}<p class="second">{p().needsApproval}</p>{/if}
+		</div>
 		<Button label={`${w().change} ${one.name}`} onclick={() => edit(one)}>{w().change}</Button>
 	{/snippet}
 </SettingsList>
@@ -110,34 +167,113 @@
 	{@const one = edited}
 	<Dialog open title={one?.name ?? p().add} wide onclose={() => (edited = undefined)}>
 		{#if !one}
-			<Field label={w().name} bind:value={f.name} help={p().nameHelp} error={badName ? p().nameHelp : isTaken(wrong) ? w().taken(f.name) : undefined} oninput={() => ([wrong, badName] = [undefined, false])} />
-			<Segments label={p().kind} bind:value={() => kind, (chosen) => ([kind, wrong] = [chosen, undefined])} options={Object.entries(p().kinds)} />
+			<Field
+				label={w().name}
+				bind:value={f.name}
+				help={p().nameHelp}
+				error={badName ? p().nameHelp : isTaken(wrong) ? w().taken(f.name) : undefined}
+				oninput={() => ([wrong, badName] = [undefined, false])}
+			/>
+			<Segments
+				label={p().kind}
+				bind:value={() => kind, (chosen) => ([kind, wrong] = [chosen, undefined])}
+				options={Object.entries(p().kinds)}
+			/>
 		{/if}
 		<Field label={p().label} bind:value={f.title} optional />
 		{#if kind === 'openid'}
-			<Field label={p().issuer} bind:value={f.issuer} type="url" placeholder="https://login.example.com/realms/company" error={fieldError(wrong, 'issuer')} />
-			<Field label={p().client} bind:value={f.client_id} help={p().redirect(`${location.origin}/signin/${f.name.trim() || '…'}/callback`)} error={fieldError(wrong, 'client_id')} />
-			<Field label={p().secret} bind:value={secret} type="password" autocomplete="new-password" optional help={one?.has_client_secret ? w().webhooks.secretHelp : undefined} error={fieldError(wrong, 'client_secret')} />
+			<Field
+				label={p().issuer}
+				bind:value={f.issuer}
+				type="url"
+				placeholder="https://login.example.com/realms/company"
+				error={fieldError(wrong, 'issuer')}
+			/>
+			<Field
+				label={p().client}
+				bind:value={f.client_id}
+				help={p().redirect(`${location.origin}/signin/${f.name.trim() || '…'}/callback`)}
+				error={fieldError(wrong, 'client_id')}
+			/>
+			<Field
+				label={p().secret}
+				bind:value={secret}
+				type="password"
+				autocomplete="new-password"
+				optional
+				help={one?.has_client_secret ? w().webhooks.secretHelp : undefined}
+				error={fieldError(wrong, 'client_secret')}
+			/>
 		{:else}
-			<Field label={p().header} bind:value={f.header} placeholder="X-Forwarded-Email" error={fieldError(wrong, 'header')} />
-			<Field label={p().networks} bind:value={f.networks} placeholder="10.1.2.3/32" help={p().networksHelp} error={fieldError(wrong, 'networks')} />
+			<Field
+				label={p().header}
+				bind:value={f.header}
+				placeholder="X-Forwarded-Email"
+				error={fieldError(wrong, 'header')}
+			/>
+			<Field
+				label={p().networks}
+				bind:value={f.networks}
+				placeholder="10.1.2.3/32"
+				help={p().networksHelp}
+				error={fieldError(wrong, 'networks')}
+			/>
 		{/if}
-		<Field label={kind === 'openid' ? p().claim : p().groups} bind:value={f.groups} optional placeholder={kind === 'openid' ? 'groups' : 'X-Forwarded-Groups'} error={noGroups ? p().noGroups : undefined} oninput={() => (noGroups = false)} />
-		<Field label={p().roles} bind:value={f.roles} lines optional help={p().rolesHelp} error={badRole && p().badRole(badRole)} oninput={() => (badRole = undefined)} />
+		<Field
+			label={kind === 'openid' ? p().claim : p().groups}
+			bind:value={f.groups}
+			optional
+			placeholder={kind === 'openid' ? 'groups' : 'X-Forwarded-Groups'}
+			error={noGroups ? p().noGroups : undefined}
+			oninput={() => (noGroups = false)}
+		/>
+		<Field
+			label={p().roles}
+			bind:value={f.roles}
+			lines
+			optional
+			help={p().rolesHelp}
+			error={badRole && p().badRole(badRole)}
+			oninput={() => (badRole = undefined)}
+		/>
 		<label><input type="checkbox" bind:checked={f.trust_addresses} />{p().trust}</label>
 		<label><input type="checkbox" bind:checked={f.only} />{p().only}</label>
 		{#if f.only}<Note>{p().wayBack}</Note>{/if}
-		{#if wrong && !isTaken(wrong, one) && !onlyAt(wrong, kind === 'openid' ? ['issuer', 'client_id', 'client_secret'] : ['header', 'networks'])}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
+		{#if wrong && !isTaken(wrong, one) && !onlyAt(wrong, kind === 'openid' ? ['issuer', 'client_id', 'client_secret'] : ['header', 'networks'])}<Note
+				kind="bad"
+			>
+				{errorMessage(wrong)}
+			</Note>{/if}
 		{#snippet actions()}
-			{#if one}<Button kind="bare" onclick={() => { gone = one; edited = undefined; }}>{w().remove}</Button>{/if}
+			{#if one}<Button
+					kind="bare"
+					onclick={() => {
+						gone = one;
+						edited = undefined;
+					}}
+				>
+					{w().remove}
+				</Button>{/if}
 			<Button onclick={() => (edited = undefined)}>{common().cancel}</Button>
-			<Button kind="main" {busy} disabled={!f.name.trim() || !(kind === 'openid' ? f.issuer : f.header).trim()} onclick={save}>{common().save}</Button>
+			<Button
+				kind="main"
+				{busy}
+				disabled={!f.name.trim() || !(kind === 'openid' ? f.issuer : f.header).trim()}
+				onclick={save}
+			>
+				{common().save}
+			</Button>
 		{/snippet}
 	</Dialog>
 {/if}
 {#if gone}
 	{@const one = gone}
-	<DeleteDialog title={w().removeAsk(one.name)} how={p().removeHow} onyes={() => remove(one)} onclose={() => (gone = undefined)} />
+	<DeleteDialog
+		title={w().removeAsk(one.name)}
+		how={p().removeHow}
+		onyes={() => remove(one)}
+		onclose={() => (gone = undefined)}
+	/>
 {/if}
 
 <style>

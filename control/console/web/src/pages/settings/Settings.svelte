@@ -12,9 +12,21 @@
 
 	let { part = '' }: { part?: string } = $props();
 
-	const parts = { domains: Domains, people: People, signin: Providers, tokens: Tokens, webhooks: Webhooks, blocklists: Blocklists, templates: Templates };
+	const parts = {
+		domains: Domains,
+		people: People,
+		signin: Providers,
+		tokens: Tokens,
+		webhooks: Webhooks,
+		blocklists: Blocklists,
+		templates: Templates,
+	};
 	/** Owners of a domain or a space manage its people, and nothing else here. */
-	const names = $derived((Object.keys(parts) as (keyof typeof parts)[]).filter((name) => session.may(name === 'people' ? 'list-users' : 'put-domain')));
+	const names = $derived(
+		(Object.keys(parts) as (keyof typeof parts)[]).filter((name) =>
+			session.may(name === 'people' ? 'list-users' : 'put-domain'),
+		),
+	);
 	const chosen = $derived(names.find((n) => n === part) ?? names[0] ?? 'people');
 	const Part = $derived(parts[chosen]);
 	const path = (name: string) => (name === 'domains' ? '/settings' : `/settings/${name}`);

@@ -27,7 +27,9 @@
 </header>
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#if rows?.length}
-	<ul>{#each rows as one (key(one))}<li>{@render row(one)}</li>{/each}</ul>
+	<ul>
+		{#each rows as one (key(one))}<li>{@render row(one)}</li>{/each}
+	</ul>
 {:else if rows}
 	<Empty title={none}>{noneHow}</Empty>
 {:else if !error}

@@ -28,9 +28,14 @@
 	type Template = Schemas['TemplateBody'];
 
 	const formOf = (fields: Partial<Schemas['NewLink']> = {}) => ({
-		tags: [...(fields.tags ?? [])], guard: [...(fields.guard ?? [])], allow: [...(fields.allow ?? [])], quota: String(fields.quota?.visits ?? ''),
-		fallback_url: fields.fallback_url ?? '', note: fields.note ?? '',
-		utm: { source: '', medium: '', campaign: '', term: '', content: '', ...fields.utm }, preview: { title: '', text: '', image: '', ...fields.preview },
+		tags: [...(fields.tags ?? [])],
+		guard: [...(fields.guard ?? [])],
+		allow: [...(fields.allow ?? [])],
+		quota: String(fields.quota?.visits ?? ''),
+		fallback_url: fields.fallback_url ?? '',
+		note: fields.note ?? '',
+		utm: { source: '', medium: '', campaign: '', term: '', content: '', ...fields.utm },
+		preview: { title: '', text: '', image: '', ...fields.preview },
 	});
 
 	let all: Template[] | undefined = $state.raw();
@@ -54,16 +59,41 @@
 	const nameOf = (template: Template) => escapeControls(template.title || template.name);
 
 	function edit(template: Template | null) {
-		[title, form, edited, wrong] = [template?.title || (template?.name ?? ''), formOf(template?.fields), template, undefined];
+		[title, form, edited, wrong] = [
+			template?.title || (template?.name ?? ''),
+			formOf(template?.fields),
+			template,
+			undefined,
+		];
 	}
 
 	async function save(template: Template | null) {
 		busy = true;
 		const typed = $state.snapshot(form);
-		const given = { ...template?.fields, ...typed, quota: quotaOf(typed.quota), utm: filled(typed.utm), preview: filled(typed.preview) };
-		const fields = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined && value !== '' && !(Array.isArray(value) && !value.length))) as Record<string, never>;
+		const given = {
+			...template?.fields,
+			...typed,
+			quota: quotaOf(typed.quota),
+			utm: filled(typed.utm),
+			preview: filled(typed.preview),
+		};
+		const fields = Object.fromEntries(
+			Object.entries(given).filter(
+				([, value]) => value !== undefined && value !== '' && !(Array.isArray(value) && !value.length),
+			),
+		) as Record<string, never>;
 		wrong = template
-			? (await settle(api.PUT('/v1/templates/{name}', { params: { path: { name: template.name }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(template) } }, body: { title: title.trim(), fields } }))).error
+			? (
+					await settle(
+						api.PUT('/v1/templates/{name}', {
+							params: {
+								path: { name: template.name },
+								header: { 'Idempotency-Key': onceKey(), ...ifMatch(template) },
+							},
+							body: { title: title.trim(), fields },
+						}),
+					)
+				).error
 			: await templates.add(title.trim(), fields);
 		busy = false;
 		if (!wrong) {
@@ -74,16 +104,38 @@
 	}
 
 	async function remove(template: Template) {
-		const answer = await settle(api.DELETE('/v1/templates/{name}', { params: { path: { name: template.name }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.DELETE('/v1/templates/{name}', {
+				params: { path: { name: template.name }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		await read();
 		error = answer.error ?? error;
 	}
 </script>
 
-<SettingsList title={w().parts.templates ?? ''} add={w().templates.add} rows={all} {error} none={w().templates.none} noneHow={w().templates.noneHow} key={(t: Template) => t.name} onadd={() => edit(null)}>
+<SettingsList
+	title={w().parts.templates ?? ''}
+	add={w().templates.add}
+	rows={all}
+	{error}
+	none={w().templates.none}
+	noneHow={w().templates.noneHow}
+	key={(t: Template) => t.name}
+	onadd={() => edit(null)}
+>
 	{#snippet row(template: Template)}
-		<div><strong>{nameOf(template)}</strong><p class="second">{listed(Object.keys(template.fields).map(fieldName))}</p></div>
-		{#if !template.name.startsWith(utmPrefix) && !template.fields.live}<Button kind="bare" href="/new?template={template.name}" icon="plus">{common().toNew}</Button>{/if}
+		<div>
+			<strong>{nameOf(template)}</strong>
+			<p class="second">{listed(Object.keys(template.fields).map(fieldName))}</p>
+		</div>
+		{#if !template.name.startsWith(utmPrefix) && !template.fields.live}<Button
+				kind="bare"
+				href="/new?template={template.name}"
+				icon="plus"
+			>
+				{common().toNew}
+			</Button>{/if}
 		<Button label={`${w().change} ${nameOf(template)}`} onclick={() => edit(template)}>{w().change}</Button>
 	{/snippet}
 </SettingsList>
@@ -91,33 +143,87 @@
 {#if edited !== undefined}
 	{@const template = edited}
 	<Dialog open wide title={template ? nameOf(template) : w().templates.add} onclose={() => (edited = undefined)}>
-		<Field label={linkWords().templateName} bind:value={title} maxlength={200} error={isTaken(wrong, template) ? linkWords().templateTaken : undefined} oninput={() => (wrong = undefined)} />
+		<Field
+			label={linkWords().templateName}
+			bind:value={title}
+			maxlength={200}
+			error={isTaken(wrong, template) ? linkWords().templateTaken : undefined}
+			oninput={() => (wrong = undefined)}
+		/>
 		{#if !template?.name.startsWith(utmPrefix)}
 			<p class="second">{w().templates.how}</p>
 			<Tags label={fieldName('tags')} bind:value={form.tags} />
-			<div><h3>{fieldName('guard')}</h3><Tiles label={fieldName('guard')} bind:chosen={form.guard} all={catalog.apps} first={popularApps()} /></div>
-			<div><h3>{fieldName('allow')}</h3><Tiles label={fieldName('allow')} bind:chosen={form.allow} all={catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id)} first={['ios', 'android', 'harmonyos', 'desktop', 'browser']} low /></div>
+			<div>
+				<h3>{fieldName('guard')}</h3>
+				<Tiles label={fieldName('guard')} bind:chosen={form.guard} all={catalog.apps} first={popularApps()} />
+			</div>
+			<div>
+				<h3>{fieldName('allow')}</h3>
+				<Tiles
+					label={fieldName('allow')}
+					bind:chosen={form.allow}
+					all={catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id)}
+					first={['ios', 'android', 'harmonyos', 'desktop', 'browser']}
+					low
+				/>
+			</div>
 			<div class="two">
-				<Field label={fieldName('quota')} inputmode="numeric" bind:value={form.quota} placeholder={linkWords().noLimit} error={wrongQuota(form.quota)} />
-				<Field label={fieldName('fallback_url')} type="url" bind:value={form.fallback_url} placeholder="https://" />
+				<Field
+					label={fieldName('quota')}
+					inputmode="numeric"
+					bind:value={form.quota}
+					placeholder={linkWords().noLimit}
+					error={wrongQuota(form.quota)}
+				/>
+				<Field
+					label={fieldName('fallback_url')}
+					type="url"
+					bind:value={form.fallback_url}
+					placeholder="https://"
+				/>
 			</div>
 		{/if}
-		<fieldset class="two"><legend>{moreWords().names.utm}</legend>{#each utmParts as part (part)}<Field label={moreWords().utm[part]} bind:value={form.utm[part]} />{/each}</fieldset>
+		<fieldset class="two">
+			<legend>{moreWords().names.utm}</legend>{#each utmParts as part (part)}<Field
+					label={moreWords().utm[part]}
+					bind:value={form.utm[part]}
+				/>{/each}
+		</fieldset>
 		{#if !template?.name.startsWith(utmPrefix)}
 			<Preview bind:value={form.preview} />
 			<Field label={fieldName('note')} lines bind:value={form.note} />
 		{/if}
 		{#if wrong && !isTaken(wrong, template)}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
 		{#snippet actions()}
-			{#if template}<Button kind="bare" onclick={() => { gone = template; edited = undefined; }}>{w().remove}</Button>{/if}
+			{#if template}<Button
+					kind="bare"
+					onclick={() => {
+						gone = template;
+						edited = undefined;
+					}}
+				>
+					{w().remove}
+				</Button>{/if}
 			<Button onclick={() => (edited = undefined)}>{common().cancel}</Button>
-			<Button kind="main" {busy} disabled={!title.trim() || !!wrongQuota(form.quota)} onclick={() => save(template)}>{common().save}</Button>
+			<Button
+				kind="main"
+				{busy}
+				disabled={!title.trim() || !!wrongQuota(form.quota)}
+				onclick={() => save(template)}
+			>
+				{common().save}
+			</Button>
 		{/snippet}
 	</Dialog>
 {/if}
 {#if gone}
 	{@const template = gone}
-	<DeleteDialog title={w().removeAsk(nameOf(template))} how={w().templates.removeHow} onyes={() => remove(template)} onclose={() => (gone = undefined)} />
+	<DeleteDialog
+		title={w().removeAsk(nameOf(template))}
+		how={w().templates.removeHow}
+		onyes={() => remove(template)}
+		onclose={() => (gone = undefined)}
+	/>
 {/if}
 
 <style>

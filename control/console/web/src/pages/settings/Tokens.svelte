@@ -24,10 +24,29 @@
 	let { own = false }: { own?: boolean } = $props();
 
 	type Token = Schemas['TokenBody'];
-	const scopes: Scope[] = ['links:read', 'links:write', 'clicks:read', 'sales:write', 'customers:read', 'customers:write', 'filters:push', 'platforms:write', 'fleet:read', 'backup', 'admin'];
+	const scopes: Scope[] = [
+		'links:read',
+		'links:write',
+		'clicks:read',
+		'sales:write',
+		'customers:read',
+		'customers:write',
+		'filters:push',
+		'platforms:write',
+		'fleet:read',
+		'backup',
+		'admin',
+	];
 	/** Tokens with other scopes cannot be limited to domains. A limit that was chosen before stays in sight, and the
 	 * API refuses it. */
-	const within: Scope[] = ['links:read', 'links:write', 'clicks:read', 'sales:write', 'customers:read', 'customers:write'];
+	const within: Scope[] = [
+		'links:read',
+		'links:write',
+		'clicks:read',
+		'sales:write',
+		'customers:read',
+		'customers:write',
+	];
 	/** The same holds for a limit to a space. */
 	const withinSpace: Scope[] = ['links:read', 'links:write', 'clicks:read', 'sales:write'];
 
@@ -37,7 +56,9 @@
 	let gone: Token | undefined = $state.raw();
 
 	/** A token of one's own never reaches further than oneself. */
-	const offered = $derived(scopes.filter((scope) => !own || session.me?.scopes?.some((mine) => mine === scope || mine === 'admin')));
+	const offered = $derived(
+		scopes.filter((scope) => !own || session.me?.scopes?.some((mine) => mine === scope || mine === 'admin')),
+	);
 	let name = $state('');
 	let may: Scope[] = $state([]);
 	let domains: string[] = $state([]);
@@ -65,7 +86,14 @@
 
 	async function make() {
 		busy = true;
-		const body = { name: name.trim(), scopes: [...may], own, ...(domains.length ? { domains: [...domains] } : {}), ...(space ? { space } : {}), ...(Number(life) ? { expires_in: Number(life) * 86_400 } : {}) };
+		const body = {
+			name: name.trim(),
+			scopes: [...may],
+			own,
+			...(domains.length ? { domains: [...domains] } : {}),
+			...(space ? { space } : {}),
+			...(Number(life) ? { expires_in: Number(life) * 86_400 } : {}),
+		};
 		const answer = await settle(api.POST('/v1/tokens', { body }));
 		busy = false;
 		made = answer.data?.token;
@@ -74,7 +102,11 @@
 	}
 
 	async function revoke(token: Token) {
-		const answer = await settle(api.DELETE('/v1/tokens/{id}', { params: { path: { id: token.id }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.DELETE('/v1/tokens/{id}', {
+				params: { path: { id: token.id }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		await read();
 		if (answer.error) {
 			error = answer.error;
@@ -84,14 +116,39 @@
 	}
 </script>
 
-<SettingsList title={own ? w().tokens.own : (w().parts.tokens ?? '')} add={w().tokens.add} rows={tokens} {error} none={w().tokens.none} noneHow={w().tokens.ownHow} key={(t: Token) => t.id} onadd={add}>
+<SettingsList
+	title={own ? w().tokens.own : (w().parts.tokens ?? '')}
+	add={w().tokens.add}
+	rows={tokens}
+	{error}
+	none={w().tokens.none}
+	noneHow={w().tokens.ownHow}
+	key={(t: Token) => t.id}
+	onadd={add}
+>
 	{#snippet row(token: Token)}
 		<div>
-			<strong>{escapeControls(token.name)}</strong>{#if token.id === session.me?.id}<span class="second">&ensp;{w().tokens.yours}</span>{/if}
-			<p class="second">{own ? '' : `${token.user ? w().tokens.of(who(token.user, token.user_name)) : w().tokens.service} · `}{listed((token.scopes ?? []).map((s) => w().tokens.names[s] ?? s))}{token.domains?.length ? ` · ${token.domains.join(', ')}` : ''}{token.space ? ` · ${spaces.title(token.space)}` : ''}</p>
+			<strong>{escapeControls(token.name)}</strong>{#if token.id === session.me?.id}<span class="second">
+					&ensp;{w().tokens.yours}
+				</span>{/if}
+			<p class="second">
+				{own
+					? ''
+					: `${token.user ? w().tokens.of(who(token.user, token.user_name)) : w().tokens.service} · `}{listed(
+					(token.scopes ?? []).map((s) => w().tokens.names[s] ?? s),
+				)}{token.domains?.length ? ` · ${token.domains.join(', ')}` : ''}{token.space
+					? ` · ${spaces.title(token.space)}`
+					: ''}
+			</p>
 		</div>
-		<span class="second">{token.expires_at ? `${w().tokens.until(day(token.expires_at))} · ` : ''}{token.last_used_at ? `${w().tokens.used} ${moment(token.last_used_at)}` : w().tokens.unused}</span>
-		<Button kind="bare" label={`${w().tokens.revoke} ${escapeControls(token.name)}`} onclick={() => (gone = token)}>{w().tokens.revoke}</Button>
+		<span class="second">
+			{token.expires_at ? `${w().tokens.until(day(token.expires_at))} · ` : ''}{token.last_used_at
+				? `${w().tokens.used} ${moment(token.last_used_at)}`
+				: w().tokens.unused}
+		</span>
+		<Button kind="bare" label={`${w().tokens.revoke} ${escapeControls(token.name)}`} onclick={() => (gone = token)}>
+			{w().tokens.revoke}
+		</Button>
 	{/snippet}
 </SettingsList>
 
@@ -103,19 +160,31 @@
 		<Field label={w().tokens.name} bind:value={name} />
 		<fieldset>
 			<legend>{w().tokens.scopes}</legend>
-			{#each offered as scope (scope)}<label><input type="checkbox" value={scope} bind:group={may} />{w().tokens.names[scope]}</label>{/each}
+			{#each offered as scope (scope)}<label>
+					<input type="checkbox" value={scope} bind:group={may} />{w().tokens.names[scope]}
+				</label>{/each}
 		</fieldset>
 		{#if domains.length || (catalog.domains.length > 1 && may.every((scope) => within.includes(scope)))}
 			<fieldset>
 				<legend>{w().tokens.limit}</legend>
-				{#each catalog.domains as domain (domain.name)}<label><input type="checkbox" value={domain.name} bind:group={domains} />{domain.name}</label>{/each}
+				{#each catalog.domains as domain (domain.name)}<label>
+						<input type="checkbox" value={domain.name} bind:group={domains} />{domain.name}
+					</label>{/each}
 			</fieldset>
 		{/if}
 		{#if space || (spaces.all.length && may.every((scope) => withinSpace.includes(scope)))}
-			<Choice label={w().tokens.space} options={[['', w().tokens.anySpace], ...spaces.options]} bind:value={space} />
+			<Choice
+				label={w().tokens.space}
+				options={[['', w().tokens.anySpace], ...spaces.options]}
+				bind:value={space}
+			/>
 		{/if}
 		<strong>{w().tokens.ends}</strong>
-		<Segments label={w().tokens.ends} bind:value={life} options={[7, 90, 365, 0].map((n) => [String(n), w().tokens.days(n)])} />
+		<Segments
+			label={w().tokens.ends}
+			bind:value={life}
+			options={[7, 90, 365, 0].map((n) => [String(n), w().tokens.days(n)])}
+		/>
 		{#if wrong}<Note kind="bad">{unanswered(wrong) ? w().tokens.unsure : errorMessage(wrong)}</Note>{/if}
 	{/if}
 	{#snippet actions()}
@@ -129,7 +198,13 @@
 </Dialog>
 {#if gone}
 	{@const token = gone}
-	<DeleteDialog title={w().tokens.revokeAsk(escapeControls(token.name))} how={w().tokens.revokeHow} verb={w().tokens.revoke} onyes={() => revoke(token)} onclose={() => (gone = undefined)} />
+	<DeleteDialog
+		title={w().tokens.revokeAsk(escapeControls(token.name))}
+		how={w().tokens.revokeHow}
+		verb={w().tokens.revoke}
+		onyes={() => revoke(token)}
+		onclose={() => (gone = undefined)}
+	/>
 {/if}
 
 <style>

@@ -61,10 +61,18 @@
 
 	function edit(hook: Webhook | null, about: string[] = []) {
 		const chat = language.code === 'zh' ? 'wecom' : 'slack';
-		[name, url, format, events, secret] = [hook?.name ?? '', hook?.url ?? '', hook?.format ?? (about.length ? chat : 'generic'), [...(hook?.events ?? about)], ''];
+		[name, url, format, events, secret] = [
+			hook?.name ?? '',
+			hook?.url ?? '',
+			hook?.format ?? (about.length ? chat : 'generic'),
+			[...(hook?.events ?? about)],
+			'',
+		];
 		[edited, wrong, tries] = [hook, undefined, []];
 		if (hook) {
-			void settle(api.GET('/v1/webhooks/{name}/deliveries', { params: { path: { name: hook.name } } })).then((answer) => (tries = answer.data?.deliveries?.slice(0, 5) ?? []));
+			void settle(api.GET('/v1/webhooks/{name}/deliveries', { params: { path: { name: hook.name } } })).then(
+				(answer) => (tries = answer.data?.deliveries?.slice(0, 5) ?? []),
+			);
 		}
 	}
 
@@ -72,8 +80,17 @@
 		busy = true;
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(hook) };
 		const limits = hook ? { domain: hook.domain, slug: hook.slug, tag: hook.tag, batch: hook.batch } : {}; // not in the form
-		const body = { ...limits, url: url.trim(), format: format as 'generic', events: [...events], paused, ...(secret ? { secret } : {}) };
-		const answer = await settle(api.PUT('/v1/webhooks/{name}', { params: { path: { name: hook?.name ?? idOf(name) }, header }, body }));
+		const body = {
+			...limits,
+			url: url.trim(),
+			format: format as 'generic',
+			events: [...events],
+			paused,
+			...(secret ? { secret } : {}),
+		};
+		const answer = await settle(
+			api.PUT('/v1/webhooks/{name}', { params: { path: { name: hook?.name ?? idOf(name) }, header }, body }),
+		);
 		busy = false;
 		wrong = answer.error;
 		if (answer.data) {
@@ -84,7 +101,11 @@
 	}
 
 	async function test(hook: Webhook) {
-		const answer = await settle(api.POST('/v1/webhooks/{name}/test', { params: { path: { name: hook.name }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.POST('/v1/webhooks/{name}/test', {
+				params: { path: { name: hook.name }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		error = answer.error;
 		if (!error) {
 			toasts.show(w().webhooks.tested);
@@ -92,7 +113,11 @@
 	}
 
 	async function remove(hook: Webhook) {
-		const answer = await settle(api.DELETE('/v1/webhooks/{name}', { params: { path: { name: hook.name }, header: { 'Idempotency-Key': onceKey() } } }));
+		const answer = await settle(
+			api.DELETE('/v1/webhooks/{name}', {
+				params: { path: { name: hook.name }, header: { 'Idempotency-Key': onceKey() } },
+			}),
+		);
 		await read();
 		error = answer.error ?? error;
 	}
@@ -104,9 +129,25 @@
 	}
 </script>
 
-<SettingsList title={w().parts.webhooks ?? ''} add={w().webhooks.add} rows={hooks} {error} none={w().webhooks.none} noneHow={w().webhooks.noneHow} key={(h: Webhook) => h.name} onadd={() => edit(null)}>
+<SettingsList
+	title={w().parts.webhooks ?? ''}
+	add={w().webhooks.add}
+	rows={hooks}
+	{error}
+	none={w().webhooks.none}
+	noneHow={w().webhooks.noneHow}
+	key={(h: Webhook) => h.name}
+	onadd={() => edit(null)}
+>
 	{#snippet row(hook: Webhook)}
-		<div><strong>{hook.name}</strong><p class="second">{w().webhooks.formats[hook.format]} · {escapeControls(hook.url)}</p><p class="second">{hook.events?.length ? hook.events.map((kind) => w().webhooks.kinds[kind] ?? kind).join(' · ') : w().webhooks.every}</p>
+		<div>
+			<strong>{hook.name}</strong>
+			<p class="second">{w().webhooks.formats[hook.format]} · {escapeControls(hook.url)}</p>
+			<p class="second">
+				{hook.events?.length
+					? hook.events.map((kind) => w().webhooks.kinds[kind] ?? kind).join(' · ')
+					: w().webhooks.every}
+			</p>
 			{#if hook.orphaned}<Orphaned kind="webhook" name={hook.name} onadopted={read} />{/if}
 		</div>
 		{@const [kind, text] = stateOf(hook)}
@@ -119,32 +160,80 @@
 {#if edited !== undefined}
 	{@const hook = edited}
 	<Dialog open title={hook?.name ?? w().webhooks.add} wide onclose={() => (edited = undefined)}>
-		{#if !hook}<Field label={w().name} bind:value={name} error={name.trim() && !idOf(name) ? w().noId : isTaken(wrong) ? w().taken(idOf(name)) : undefined} oninput={() => (wrong = undefined)} />{/if}
+		{#if !hook}<Field
+				label={w().name}
+				bind:value={name}
+				error={name.trim() && !idOf(name) ? w().noId : isTaken(wrong) ? w().taken(idOf(name)) : undefined}
+				oninput={() => (wrong = undefined)}
+			/>{/if}
 		<Segments label={w().webhooks.format} bind:value={format} options={Object.entries(w().webhooks.formats)} />
-		<Field label={w().webhooks.url} bind:value={url} type="url" placeholder={format === 'mail' ? 'mailto:anna@example.com' : 'https://'} error={fieldError(wrong, 'url')} />
+		<Field
+			label={w().webhooks.url}
+			bind:value={url}
+			type="url"
+			placeholder={format === 'mail' ? 'mailto:anna@example.com' : 'https://'}
+			error={fieldError(wrong, 'url')}
+		/>
 		<fieldset>
 			<legend>{w().webhooks.events} <span class="second">{w().webhooks.eventsHelp}</span></legend>
-			{#each new Set([...Object.keys(w().webhooks.kinds), ...events]) as kind (kind)}<label><input type="checkbox" value={kind} bind:group={events} />{w().webhooks.kinds[kind] ?? kind}</label>{/each}
+			{#each new Set([...Object.keys(w().webhooks.kinds), ...events]) as kind (kind)}<label>
+					<input type="checkbox" value={kind} bind:group={events} />{w().webhooks.kinds[kind] ?? kind}
+				</label>{/each}
 		</fieldset>
-		<Field label={w().webhooks.secret} bind:value={secret} type="password" autocomplete="new-password" optional help={hook?.has_secret ? w().webhooks.secretHelp : undefined} />
+		<Field
+			label={w().webhooks.secret}
+			bind:value={secret}
+			type="password"
+			autocomplete="new-password"
+			optional
+			help={hook?.has_secret ? w().webhooks.secretHelp : undefined}
+		/>
 		{#if tries.length}
 			<strong>{w().webhooks.last}</strong>
-			<ul>{#each tries as one (one.number)}<li class="second"><State kind={one.error ? 'broken' : 'live'}>{one.status || '—'}</State> {moment(one.at)} · {w().webhooks.ms(one.took_ms)} {escapeControls(one.error)}</li>{/each}</ul>
+			<ul>
+				{#each tries as one (one.number)}<li class="second">
+						<State kind={one.error ? 'broken' : 'live'}>{one.status || '—'}</State>
+						{moment(one.at)} · {w().webhooks.ms(one.took_ms)}
+						{escapeControls(one.error)}
+					</li>{/each}
+			</ul>
 		{/if}
 		{#if wrong && !isTaken(wrong, hook)}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
 		{#snippet actions()}
 			{#if hook}
-				<Button kind="bare" onclick={() => { gone = hook; edited = undefined; }}>{w().remove}</Button>
-				<Button kind="bare" onclick={() => put(hook, !hook.paused)}>{hook.paused ? w().webhooks.resume : w().webhooks.pause}</Button>
+				<Button
+					kind="bare"
+					onclick={() => {
+						gone = hook;
+						edited = undefined;
+					}}
+				>
+					{w().remove}
+				</Button>
+				<Button kind="bare" onclick={() => put(hook, !hook.paused)}>
+					{hook.paused ? w().webhooks.resume : w().webhooks.pause}
+				</Button>
 			{/if}
 			<Button onclick={() => (edited = undefined)}>{common().cancel}</Button>
-			<Button kind="main" {busy} disabled={!idOf(name) || !url.trim()} onclick={() => put(hook, hook?.paused ?? false)}>{common().save}</Button>
+			<Button
+				kind="main"
+				{busy}
+				disabled={!idOf(name) || !url.trim()}
+				onclick={() => put(hook, hook?.paused ?? false)}
+			>
+				{common().save}
+			</Button>
 		{/snippet}
 	</Dialog>
 {/if}
 {#if gone}
 	{@const hook = gone}
-	<DeleteDialog title={w().removeAsk(hook.name)} how={w().webhooks.removeHow} onyes={() => remove(hook)} onclose={() => (gone = undefined)} />
+	<DeleteDialog
+		title={w().removeAsk(hook.name)}
+		how={w().webhooks.removeHow}
+		onyes={() => remove(hook)}
+		onclose={() => (gone = undefined)}
+	/>
 {/if}
 
 <style>

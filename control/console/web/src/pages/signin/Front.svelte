@@ -11,8 +11,17 @@
 	<header>
 		<Brand />
 		<div>
-			<button type="button" lang="zh-CN" aria-pressed={language.code === 'zh'} onclick={() => language.choose('zh')}>中文</button>
-			<button type="button" lang="en" aria-pressed={language.code === 'en'} onclick={() => language.choose('en')}>English</button>
+			<button
+				type="button"
+				lang="zh-CN"
+				aria-pressed={language.code === 'zh'}
+				onclick={() => language.choose('zh')}
+			>
+				中文
+			</button>
+			<button type="button" lang="en" aria-pressed={language.code === 'en'} onclick={() => language.choose('en')}>
+				English
+			</button>
 		</div>
 	</header>
 	<main>{@render children()}</main>

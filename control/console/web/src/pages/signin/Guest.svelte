@@ -40,7 +40,11 @@
 		empty = !url.trim();
 		if (!empty) {
 			const typed = url.trim();
-			const answer = await settle(api.POST('/v1/guests/links', { body: { url: /^[a-z][a-z0-9+.-]*:/i.test(typed) ? typed : `https://${typed}`, domain } }));
+			const answer = await settle(
+				api.POST('/v1/guests/links', {
+					body: { url: /^[a-z][a-z0-9+.-]*:/i.test(typed) ? typed : `https://${typed}`, domain },
+				}),
+			);
 			[made, error] = [answer.data, answer.error];
 		}
 	}
@@ -48,17 +52,39 @@
 
 <Front>
 	{#if made}
-		<h1 class="short"><a href={made.short_url}>{escapeControls(short.slice(0, short.indexOf('/') + 1))}<wbr />{escapeControls(short.slice(short.indexOf('/') + 1))}</a></h1>
+		<h1 class="short">
+			<a href={made.short_url}>
+				{escapeControls(short.slice(0, short.indexOf('/') + 1))}<wbr />{escapeControls(
+					short.slice(short.indexOf('/') + 1),
+				)}
+			</a>
+		</h1>
 		<p class="soft clip">{escapeControls(made.url)}</p>
 		<p class="soft">{w().until(day(made.ends_at))}</p>
-		<div class="ways"><CopyButton text={made.short_url} kind="main" /><Button onclick={() => ([made, url] = [undefined, ''])}>{w().another}</Button></div>
+		<div class="ways">
+			<CopyButton text={made.short_url} kind="main" /><Button onclick={() => ([made, url] = [undefined, ''])}>
+				{w().another}
+			</Button>
+		</div>
 	{:else if domains?.length === 0}
 		<Empty whole title={w().closed}><a class="way" href="/" target="_self">{w().signIn}</a></Empty>
 	{:else}
 		<h1>{w().title}</h1>
 		<form onsubmit={make}>
-			<Field label={w().url} bind:value={url} bind:input large inputmode="url" error={wrong} oninput={() => ([error, empty] = [undefined, false])} />
-			{#if domains && domains.length > 1}<Choice label={w().domain} options={domains.map((one) => [one.name, one.name])} bind:value={domain} />{/if}
+			<Field
+				label={w().url}
+				bind:value={url}
+				bind:input
+				large
+				inputmode="url"
+				error={wrong}
+				oninput={() => ([error, empty] = [undefined, false])}
+			/>
+			{#if domains && domains.length > 1}<Choice
+					label={w().domain}
+					options={domains.map((one) => [one.name, one.name])}
+					bind:value={domain}
+				/>{/if}
 			{#if error && !wrong}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 			<Button kind="main" type="submit" large>{w().create}</Button>
 		</form>

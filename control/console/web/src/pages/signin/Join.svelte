@@ -32,7 +32,11 @@
 	let joined = $state(false);
 	const device = matchMedia('(pointer: coarse)').matches ? 'phone' : 'computer';
 
-	const place = $derived(escapeControls([invitation?.space_title || invitation?.role?.space, invitation?.role?.domain].filter(Boolean).join(' · ')));
+	const place = $derived(
+		escapeControls(
+			[invitation?.space_title || invitation?.role?.space, invitation?.role?.domain].filter(Boolean).join(' · '),
+		),
+	);
 	const inviter = $derived(escapeControls(invitation?.created_by_name ?? ''));
 	const wrongName = $derived(empty && !name.trim() ? w().noName : fieldError(error, 'name'));
 	const wrongPassword = $derived(empty && !password ? w().noPassword : fieldError(error, 'password'));
@@ -66,9 +70,21 @@
 		}
 		busy = true;
 		const by = byPasskey ? { passkey: true } : { password };
-		error = joined ? undefined : (await settle(api.POST('/v1/invitations/accept', { body: { code, ...by, ...(invitation?.user ? {} : { name: name.trim() }) } }))).error;
+		error = joined
+			? undefined
+			: (
+					await settle(
+						api.POST('/v1/invitations/accept', {
+							body: { code, ...by, ...(invitation?.user ? {} : { name: name.trim() }) },
+						}),
+					)
+				).error;
 		if (!error) {
-			error = byPasskey ? await addPasskey() : joined ? (await settle(api.PATCH('/v1/me', { body: { password } }))).error : undefined;
+			error = byPasskey
+				? await addPasskey()
+				: joined
+					? (await settle(api.PATCH('/v1/me', { body: { password } }))).error
+					: undefined;
 			joined = true;
 		}
 		if (!error) {
@@ -89,7 +105,11 @@
 		{#if role}
 			{@const groups = invitation.groups && role.role !== 'viewer'}
 			<h1>{role.role === 'viewer' ? w().look(place) : groups ? w().groups(place) : w().make(place)}</h1>
-			<ul>{#each [...(groups ? [w().canGroups] : []), ...w().can[role.role]] as can (can)}<li><Icon name="check" />{can}</li>{/each}</ul>
+			<ul>
+				{#each [...(groups ? [w().canGroups] : []), ...w().can[role.role]] as can (can)}<li>
+						<Icon name="check" />{can}
+					</li>{/each}
+			</ul>
 		{:else}
 			<h1>{w().choose(escapeControls(invitation.name))}</h1>
 			<p class="soft ends">{w().ends}</p>
@@ -97,24 +117,53 @@
 		{#if session.wasSignedIn}<div class="other"><Note>{w().other}</Note></div>{/if}
 		<form onsubmit={accept}>
 			{#if role && !joined}
-				<Field label={w().name} bind:value={name} large autocomplete="username" maxlength={200} help={w().nameHelp} error={wrongName} oninput={() => (error = undefined)} />
+				<Field
+					label={w().name}
+					bind:value={name}
+					large
+					autocomplete="username"
+					maxlength={200}
+					help={w().nameHelp}
+					error={wrongName}
+					oninput={() => (error = undefined)}
+				/>
 			{/if}
 			{#if !byPasskey}
-				<Field label={w().password} bind:value={password} large type={shown ? 'text' : 'password'} autocomplete="new-password" help={w().passwordHelp} error={wrongPassword} oninput={() => (error = undefined)}>
-					<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>{shown ? w().hide : w().show}</button>
+				<Field
+					label={w().password}
+					bind:value={password}
+					large
+					type={shown ? 'text' : 'password'}
+					autocomplete="new-password"
+					help={w().passwordHelp}
+					error={wrongPassword}
+					oninput={() => (error = undefined)}
+				>
+					<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>
+						{shown ? w().hide : w().show}
+					</button>
 				</Field>
 			{/if}
 			{#if error && !wrongName && !wrongPassword}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 			<div class="ways">
-				<Button kind="main" type="submit" icon={byPasskey ? 'finger' : undefined} large {busy}>{byPasskey ? w().here[device] : w().join}</Button>
+				<Button kind="main" type="submit" icon={byPasskey ? 'finger' : undefined} large {busy}>
+					{byPasskey ? w().here[device] : w().join}
+				</Button>
 				{#if byPasskey}<p class="second">{w().hereHow}</p>{/if}
-				{#if hasPasskeys}<Button kind="bare" onclick={() => ([byPasskey, error, empty] = [!byPasskey, undefined, false])}>{byPasskey ? w().usePassword : w().usePasskey}</Button>{/if}
+				{#if hasPasskeys}<Button
+						kind="bare"
+						onclick={() => ([byPasskey, error, empty] = [!byPasskey, undefined, false])}
+					>
+						{byPasskey ? w().usePassword : w().usePasskey}
+					</Button>{/if}
 			</div>
 		</form>
 	{:else if unread}
 		{@const status = statusOf(unread)}
 		{#if status === 410 || status === 422}
-			<Empty whole title={status === 410 ? w().spent : w().cut}>{status === 410 ? w().spentHow : w().cutHow}</Empty>
+			<Empty whole title={status === 410 ? w().spent : w().cut}>
+				{status === 410 ? w().spentHow : w().cutHow}
+			</Empty>
 			<p class="soft">{w().already} <a class="way" href="/" target="_self">{w().signIn}</a></p>
 		{:else}
 			<Note kind="bad">{errorMessage(unread)}</Note>

@@ -36,7 +36,11 @@
 			error = { detail: w().choose };
 			return;
 		}
-		error = (await settle(api.POST('/v1/reports', { body: { domain, slug, reason, text: text.trim().replace(/\s+/g, ' ') } }))).error;
+		error = (
+			await settle(
+				api.POST('/v1/reports', { body: { domain, slug, reason, text: text.trim().replace(/\s+/g, ' ') } }),
+			)
+		).error;
 		sent = !error;
 	}
 </script>
@@ -50,7 +54,15 @@
 		<h1>{w().report}</h1>
 		<p class="soft">{escapeControls(`${domain}/${slug}`)}</p>
 		<form onsubmit={send}>
-			{#each Object.entries(w().reasons) as [value, name] (value)}<label><input type="radio" name="reason" {value} bind:group={reason} onchange={() => (error = undefined)} />{name}</label>{/each}
+			{#each Object.entries(w().reasons) as [value, name] (value)}<label>
+					<input
+						type="radio"
+						name="reason"
+						{value}
+						bind:group={reason}
+						onchange={() => (error = undefined)}
+					/>{name}
+				</label>{/each}
 			<Field label={w().more} optional bind:value={text} lines maxlength={1000} />
 			{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 			<Button kind="main" type="submit" large>{w().send}</Button>

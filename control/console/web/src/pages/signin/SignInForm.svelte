@@ -51,7 +51,13 @@
 		busy = true;
 		const failed = await session.signIn(byToken ? secret : { user: user.trim(), password: secret });
 		busy = false;
-		error = failed ? (statusOf(failed) === 401 ? (byToken ? w().wrong : w().wrongPassword) : errorMessage(failed)) : undefined;
+		error = failed
+			? statusOf(failed) === 401
+				? byToken
+					? w().wrong
+					: w().wrongPassword
+				: errorMessage(failed)
+			: undefined;
 	}
 
 	async function forgotten() {
@@ -73,29 +79,55 @@
 </script>
 
 <form onsubmit={signIn}>
-	{#if ways.known?.left}<Note title={session.expired ? '' : w().left}>{w().ask(ways.known.ask && escapeControls(ways.known.ask))}</Note>{/if}
+	{#if ways.known?.left}<Note title={session.expired ? '' : w().left}>
+			{w().ask(ways.known.ask && escapeControls(ways.known.ask))}
+		</Note>{/if}
 	{#if ways.known?.problem}<Note kind="bad">{escapeControls(ways.known.problem)}</Note>{/if}
 	{#if !byToken}
 		<!-- A page with something typed stays as it is: the provider's opens beside it. -->
 		{#each ways.known?.providers ?? [] as way, i (way.name)}
-			<Button kind={provided && i === 0 ? 'main' : 'second'} large href={way.path} target={session.expired ? '_blank' : '_self'}>{w().through(escapeControls(way.title))}</Button>
+			<Button
+				kind={provided && i === 0 ? 'main' : 'second'}
+				large
+				href={way.path}
+				target={session.expired ? '_blank' : '_self'}
+			>
+				{w().through(escapeControls(way.title))}
+			</Button>
 		{/each}
 	{/if}
 	{#if provided}
 		<p class="soft">{w().only}</p>
 	{:else}
-	{#if !byToken}
-		<Field label={w().name} bind:value={user} bind:input={name} autocomplete="username" large error={wrongUser} oninput={() => (wrongUser = error = undefined)} />
-	{/if}
-	<Field
-		label={byToken ? w().token : w().password} bind:value={secret} bind:input type={shown ? 'text' : 'password'} autocomplete="current-password" large code={byToken} {error}
-		oninput={() => (error = undefined)}
-	>
-		<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>{shown ? w().hide : w().show}</button>
-	</Field>
-	<Button kind="main" type="submit" large {busy}>{w().signIn}</Button>
-	{#if hasPasskeys && !byToken}<Button icon="finger" large onclick={withPasskey}>{w().withPasskey}</Button>{/if}
-	{#if ways.known?.mail && !byToken}<Button kind="bare" onclick={forgotten}>{w().forgotten}</Button>{/if}
+		{#if !byToken}
+			<Field
+				label={w().name}
+				bind:value={user}
+				bind:input={name}
+				autocomplete="username"
+				large
+				error={wrongUser}
+				oninput={() => (wrongUser = error = undefined)}
+			/>
+		{/if}
+		<Field
+			label={byToken ? w().token : w().password}
+			bind:value={secret}
+			bind:input
+			type={shown ? 'text' : 'password'}
+			autocomplete="current-password"
+			large
+			code={byToken}
+			{error}
+			oninput={() => (error = undefined)}
+		>
+			<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>
+				{shown ? w().hide : w().show}
+			</button>
+		</Field>
+		<Button kind="main" type="submit" large {busy}>{w().signIn}</Button>
+		{#if hasPasskeys && !byToken}<Button icon="finger" large onclick={withPasskey}>{w().withPasskey}</Button>{/if}
+		{#if ways.known?.mail && !byToken}<Button kind="bare" onclick={forgotten}>{w().forgotten}</Button>{/if}
 	{/if}
 	<Button kind="bare" onclick={change}>{byToken ? w().byName : w().byToken}</Button>
 </form>

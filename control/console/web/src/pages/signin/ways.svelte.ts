@@ -7,7 +7,9 @@ class Ways {
 	known: Schemas['SignInWaysOutputBody'] | undefined = $state.raw();
 
 	async read(): Promise<void> {
-		this.known = (await settle(api.GET('/v1/sessions/ways', { params: { query: { user: session.last } } }))).data ?? this.known;
+		this.known =
+			(await settle(api.GET('/v1/sessions/ways', { params: { query: { user: session.last } } }))).data ??
+			this.known;
 		const signed = this.known?.providers?.find((way) => way.signed_in);
 		if (signed && !this.known?.problem && !session.left) {
 			location.replace(signed.path); // a proxy knows who it is

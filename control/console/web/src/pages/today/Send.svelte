@@ -11,7 +11,17 @@
 	import { common } from '../../text/common';
 	import Choice from '../groups/Choice.svelte';
 	import { readPicture, removePicture, storePicture } from '../week/ownPicture';
-	import { draw, hasLink, linkFrom, postIn, postOf, recordPost, type Group, type Shown, type Week } from '../week/week';
+	import {
+		draw,
+		hasLink,
+		linkFrom,
+		postIn,
+		postOf,
+		recordPost,
+		type Group,
+		type Shown,
+		type Week,
+	} from '../week/week';
 	import { weekWords } from '../week/words';
 	import { todayWords as w } from './words';
 
@@ -114,20 +124,43 @@
 </script>
 
 <Dialog open title={group ? w().sendTo(group.name) : entry.title} {onclose}>
-	{#if choose && groups.length > 1}<Choice label={w().group} options={groups.map((g, i) => [String(i), g.name])} bind:value={() => String(at), (index) => void begin(Number(index))} />{/if}
+	{#if choose && groups.length > 1}<Choice
+			label={w().group}
+			options={groups.map((g, i) => [String(i), g.name])}
+			bind:value={() => String(at), (index) => void begin(Number(index))}
+		/>{/if}
 	{#if post}<Note>{w().post(post)}</Note>{/if}
-	{#if copied}<p class="copied"><Icon name="check" />{!linked ? w().copiedText : group ? w().copied : w().copiedPlain}</p>{:else}<p>{w().uncopied}</p><output>{text}</output>{/if}
+	{#if copied}<p class="copied">
+			<Icon name="check" />{!linked ? w().copiedText : group ? w().copied : w().copiedPlain}
+		</p>{:else}<p>{w().uncopied}</p>
+		<output>{text}</output>{/if}
 	{#if picture}<img src={picture.url} alt={weekWords().pictureOf(entry.title)} />{/if}
 	<p class="how">
-		{#if linked || picture}<strong>{matchMedia('(pointer: coarse)').matches ? w().hold : w().drag}</strong><br /><span class="soft">{w().then}</span>
+		{#if linked || picture}<strong>{matchMedia('(pointer: coarse)').matches ? w().hold : w().drag}</strong><br
+			/><span class="soft">{w().then}</span>
 		{:else}<strong>{w().paste}</strong>{/if}
 	</p>
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#if week.whole && session.may('put-week-picture')}
-		<label>{linked ? weekWords().own : weekWords().picture}<input type="file" accept="image/png,image/jpeg,image/gif,image/webp" disabled={busy} onchange={(event) => void keep(event.currentTarget.files?.[0])} /></label>
-		{#if own}<div><Button kind="bare" icon="trash" {busy} onclick={remove}>{weekWords().removeOwn}</Button></div>{/if}
+		<label>
+			{linked ? weekWords().own : weekWords().picture}<input
+				type="file"
+				accept="image/png,image/jpeg,image/gif,image/webp"
+				disabled={busy}
+				onchange={(event) => void keep(event.currentTarget.files?.[0])}
+			/>
+		</label>
+		{#if own}<div>
+				<Button kind="bare" icon="trash" {busy} onclick={remove}>{weekWords().removeOwn}</Button>
+			</div>{/if}
 	{/if}
-	{#if !inWeChat && picture}{@const { blob } = picture}<Button kind="bare" icon="download" onclick={() => download(blob, `${entry.title}.png`)}>{weekWords().save}</Button>{/if}
+	{#if !inWeChat && picture}{@const { blob } = picture}<Button
+			kind="bare"
+			icon="download"
+			onclick={() => download(blob, `${entry.title}.png`)}
+		>
+			{weekWords().save}
+		</Button>{/if}
 	{#snippet actions()}
 		<Button kind="bare" onclick={onclose}>{common().close}</Button>
 		{#if !choose}<Button kind="bare" onclick={() => done(true)}>{w().skip}</Button>{/if}

@@ -16,7 +16,17 @@
 	import { replaceWords } from '../groups/replaceWords';
 	import { careWords, groupWords } from '../groups/words';
 	import { top, totals } from '../numbers/stats';
-	import { groupsOf, linkFrom, postIn, postOf, sameEntry, timeOf, type Group, type Shown, type Week } from '../week/week';
+	import {
+		groupsOf,
+		linkFrom,
+		postIn,
+		postOf,
+		sameEntry,
+		timeOf,
+		type Group,
+		type Shown,
+		type Week,
+	} from '../week/week';
 	import Send from './Send.svelte';
 	import { todayWords as w } from './words';
 
@@ -35,23 +45,48 @@
 
 	const open = $derived(new Set(codes.filter((c) => accessOf(c) === 'open').map((c) => `${c.domain}/${c.slug}`)));
 	const entries = $derived(
-		weeks.filter((week) => week.open).flatMap((week) => (week.entries ?? []).filter((e) => e.today).map((entry) => ({ week, entry, ...groupsOf(week, groups) }))),
+		weeks
+			.filter((week) => week.open)
+			.flatMap((week) =>
+				(week.entries ?? [])
+					.filter((e) => e.today)
+					.map((entry) => ({ week, entry, ...groupsOf(week, groups) })),
+			),
 	);
 	const due = $derived(dueOf(codes));
 	const quiet = $derived(groups.filter((g) => g.suggest && open.has(`${g.domain}/${g.slug}`)));
 	const keyOf = (entry: Shown, group: Group) => `${entry.post} ${group.from}`;
-	const posts = $derived(entries.flatMap((e) => e.groups.map((g) => ({ key: keyOf(e.entry, g), done: postIn(e.entry, g) ?? !session.may('record-week-post') }))));
+	const posts = $derived(
+		entries.flatMap((e) =>
+			e.groups.map((g) => ({
+				key: keyOf(e.entry, g),
+				done: postIn(e.entry, g) ?? !session.may('record-week-post'),
+			})),
+		),
+	);
 	const all = $derived(posts.length + due.length + quiet.length + undecided.length);
 	const left = $derived(all - posts.filter((p) => p.done).length);
 	/** The next thing to do has the one filled button. */
-	const first = $derived(posts.find((p) => !p.done)?.key ?? (due.length ? 'code' : quiet.length ? 'quiet' : 'partner'));
+	const first = $derived(
+		posts.find((p) => !p.done)?.key ?? (due.length ? 'code' : quiet.length ? 'quiet' : 'partner'),
+	);
 	const upcoming = $derived(
-		weeks.filter((week) => week.open).flatMap((week) => (week.entries ?? []).filter((e) => e.begins && !e.today).map((entry) => ({ week, entry }))).sort((a, b) => Date.parse(a.entry.begins ?? '') - Date.parse(b.entry.begins ?? ''))[0],
+		weeks
+			.filter((week) => week.open)
+			.flatMap((week) =>
+				(week.entries ?? []).filter((e) => e.begins && !e.today).map((entry) => ({ week, entry })),
+			)
+			.sort((a, b) => Date.parse(a.entry.begins ?? '') - Date.parse(b.entry.begins ?? ''))[0],
 	);
 
 	async function read() {
 		const judges = session.may('list-commissions') && session.may('judge-commission');
-		const [care, programme, live, owed] = await Promise.all([settle(api.GET('/v1/care')), settle(api.GET('/v1/weeks')), settle(api.GET('/v1/live-codes')), judges ? settle(api.GET('/v1/commissions')) : undefined]);
+		const [care, programme, live, owed] = await Promise.all([
+			settle(api.GET('/v1/care')),
+			settle(api.GET('/v1/weeks')),
+			settle(api.GET('/v1/live-codes')),
+			judges ? settle(api.GET('/v1/commissions')) : undefined,
+		]);
 		undecided = owed?.data?.partners?.filter((p) => p.undecided) ?? undecided;
 		groups = byName(care.data?.groups ?? groups);
 		weeks = programme.data?.weeks ?? weeks;
@@ -61,9 +96,17 @@
 		sending = sending && { ...sending, ...sameEntry(weeks, sending) };
 		if (session.may('get-click-totals')) {
 			const day = (ago: number) => ({ from: dayAgo(ago), to: dayAgo(ago) });
-			const found = await Promise.all([totals({}, day(1)), totals({}, day(8)), top({}, day(1), 'source', 1)]).catch(() => undefined);
+			const found = await Promise.all([
+				totals({}, day(1)),
+				totals({}, day(8)),
+				top({}, day(1), 'source', 1),
+			]).catch(() => undefined);
 			const best = found?.[2].values?.[0];
-			yesterday = found && { people: found[0].people, before: found[1].people, ...(best ? { best: { name: best.name || best.value, n: best.people } } : {}) };
+			yesterday = found && {
+				people: found[0].people,
+				before: found[1].people,
+				...(best ? { best: { name: best.name || best.value, n: best.people } } : {}),
+			};
 		}
 	}
 	onMount(() => keepFresh(() => void read()));
@@ -78,7 +121,17 @@
 {#snippet result()}
 	{#if yesterday}
 		{@const { people, before, best } = yesterday}
-		<a class="yesterday" href="/results?days=yesterday"><span><strong>{w().yesterday}</strong> {w().visits(number(people))}{#if before}{' '}<span class="soft">{w().change(`${people >= before ? '+' : ''}${percent((people - before) / before)}`, weekday(new Date(Date.now() - 8 * 86_400_000)))}</span>{/if}</span><Icon name="next" /></a>
+		<a class="yesterday" href="/results?days=yesterday">
+			<span>
+				<strong>{w().yesterday}</strong>
+				{w().visits(number(people))}{#if before}{' '}<span class="soft">
+						{w().change(
+							`${people >= before ? '+' : ''}${percent((people - before) / before)}`,
+							weekday(new Date(Date.now() - 8 * 86_400_000)),
+						)}
+					</span>{/if}
+			</span><Icon name="next" />
+		</a>
 		{#if !left && best}<p>{w().best(escapeControls(best.name), best.n)}</p>{/if}
 	{/if}
 {/snippet}
@@ -86,30 +139,51 @@
 {#snippet row(entry: Shown, group: Group, onsend: () => void)}
 	{@const post = postIn(entry, group)}
 	<li>
-		<div><strong class={{ soft: post }}>{escapeControls(group.name)}</strong><br /><span class="second">{post ? w().post(post) : escapeControls(group.title)}</span></div>
-		{#if post && !post.skipped}<Icon name="check" />{:else}<Button kind={keyOf(entry, group) === first ? 'main' : post ? 'bare' : 'tool'} onclick={onsend}>{w().send}</Button>{/if}
+		<div>
+			<strong class={{ soft: post }}>{escapeControls(group.name)}</strong><br /><span class="second">
+				{post ? w().post(post) : escapeControls(group.title)}
+			</span>
+		</div>
+		{#if post && !post.skipped}<Icon name="check" />{:else}<Button
+				kind={keyOf(entry, group) === first ? 'main' : post ? 'bare' : 'tool'}
+				onclick={onsend}
+			>
+				{w().send}
+			</Button>{/if}
 	</li>
 {/snippet}
 
 <article>
-	<header><h1>{w().title}</h1><span class="soft">{w().date(day(new Date()), weekday(new Date()))}</span>{#if left}<strong class="left">{w().left(left)}</strong>{/if}</header>
+	<header>
+		<h1>{w().title}</h1>
+		<span class="soft">{w().date(day(new Date()), weekday(new Date()))}</span>{#if left}<strong class="left">
+				{w().left(left)}
+			</strong>{/if}
+	</header>
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#if loaded}
 		<Road kind="steps" done={all - left} of={all} />
 		{#if !left}<h2 class="done">{w().done}</h2>{/if}
 		{#each entries as { week, entry, groups: to, others, empty } (week.short_url + entry.entry)}
 			<section>
-				<h2>{w().posts} <span class="second">{escapeControls(entry.title)} <span class="whole">{timeOf(entry)}</span></span></h2>
+				<h2>
+					{w().posts}
+					<span class="second">{escapeControls(entry.title)} <span class="whole">{timeOf(entry)}</span></span>
+				</h2>
 				<p class="text">{escapeControls(postOf(entry, linkFrom(week.short_url, '')))}</p>
 				<ul>
-					{#each to as group, i (group.from)}{@render row(entry, group, () => send({ week, entry, groups: to, first: i }))}{/each}
+					{#each to as group, i (group.from)}{@render row(entry, group, () =>
+							send({ week, entry, groups: to, first: i }),
+						)}{/each}
 				</ul>
 				{#if empty}<p class="second soft">{w().empty(empty)}</p>{/if}
 				{#if others.length}
 					<details>
 						<summary>{w().others(others.length)}</summary>
 						<ul>
-							{#each others as group (group.from)}{@render row(entry, group, () => send({ week, entry, groups: [group], first: 0 }))}{/each}
+							{#each others as group (group.from)}{@render row(entry, group, () =>
+									send({ week, entry, groups: [group], first: 0 }),
+								)}{/each}
 						</ul>
 					</details>
 				{/if}
@@ -123,8 +197,18 @@
 				<ul>
 					{#each due as { code, slot }, i (code.domain + code.slug + slot.id)}
 						<li>
-							<div><strong>{escapeControls(slot.name ?? '')}</strong><br /><span class="warn">{slot.state !== 'open' ? groupWords()[slot.state] : slot.ends ? groupWords().until(moment(slot.ends)) : replaceWords().left(slot.left ?? 0)}</span></div>
-							<Button kind={first === 'code' && i === 0 ? 'main' : 'tool'} href={slotPath(code, slot)}>{slot.url ? groupWords().replace : groupWords().first}</Button>
+							<div>
+								<strong>{escapeControls(slot.name ?? '')}</strong><br /><span class="warn">
+									{slot.state !== 'open'
+										? groupWords()[slot.state]
+										: slot.ends
+											? groupWords().until(moment(slot.ends))
+											: replaceWords().left(slot.left ?? 0)}
+								</span>
+							</div>
+							<Button kind={first === 'code' && i === 0 ? 'main' : 'tool'} href={slotPath(code, slot)}>
+								{slot.url ? groupWords().replace : groupWords().first}
+							</Button>
 						</li>
 					{/each}
 				</ul>
@@ -135,11 +219,25 @@
 				<h2>{w().quiet}</h2>
 				<ul>
 					{#each quiet as group, i (group.domain + group.from)}
-						{@const post = entries.find((e) => e.groups.includes(group)) ?? entries.find((e) => e.week.domain === group.domain) ?? (upcoming?.week.domain === group.domain ? upcoming : undefined)}
+						{@const post =
+							entries.find((e) => e.groups.includes(group)) ??
+							entries.find((e) => e.week.domain === group.domain) ??
+							(upcoming?.week.domain === group.domain ? upcoming : undefined)}
 						<li>
-							<div><strong>{escapeControls(group.name)}</strong><br /><span class="second">{careWords().clicks(number(group.clicks), number(group.usual))}</span></div>
-							{#if group.suggest === 'revive' && post}<Button kind={first === 'quiet' && i === 0 ? 'main' : 'tool'} onclick={() => send({ ...post, groups: [group], first: 0 })}>{w().wake}</Button>
-							{:else}<Button kind={first === 'quiet' && i === 0 ? 'main' : 'tool'} href="/groups/care">{w().see}</Button>{/if}
+							<div>
+								<strong>{escapeControls(group.name)}</strong><br /><span class="second">
+									{careWords().clicks(number(group.clicks), number(group.usual))}
+								</span>
+							</div>
+							{#if group.suggest === 'revive' && post}<Button
+									kind={first === 'quiet' && i === 0 ? 'main' : 'tool'}
+									onclick={() => send({ ...post, groups: [group], first: 0 })}
+								>
+									{w().wake}
+								</Button>
+							{:else}<Button kind={first === 'quiet' && i === 0 ? 'main' : 'tool'} href="/groups/care">
+									{w().see}
+								</Button>{/if}
 						</li>
 					{/each}
 				</ul>
@@ -151,18 +249,36 @@
 				<ul>
 					{#each undecided as p, i (p.partner)}
 						<li>
-							<div><strong>{escapeControls(p.title)}</strong><br /><span class="warn">{partnerWords().waiting(p.undecided ?? 0)}</span></div>
-							<Button kind={first === 'partner' && i === 0 ? 'main' : 'tool'} href="/customers/partners/{p.partner}?month={p.undecided_from}">{partnerWords().review}</Button>
+							<div>
+								<strong>{escapeControls(p.title)}</strong><br /><span class="warn">
+									{partnerWords().waiting(p.undecided ?? 0)}
+								</span>
+							</div>
+							<Button
+								kind={first === 'partner' && i === 0 ? 'main' : 'tool'}
+								href="/customers/partners/{p.partner}?month={p.undecided_from}"
+							>
+								{partnerWords().review}
+							</Button>
 						</li>
 					{/each}
 				</ul>
 			</section>
 		{/if}
 		{@render result()}
-		{#if !left && upcoming}<p><strong>{w().next}</strong> {escapeControls(upcoming.entry.title)} <span class="soft">{day(upcoming.entry.begins ?? '')} {timeOf(upcoming.entry)}</span></p>{/if}
+		{#if !left && upcoming}<p>
+				<strong>{w().next}</strong>
+				{escapeControls(upcoming.entry.title)}
+				<span class="soft">{day(upcoming.entry.begins ?? '')} {timeOf(upcoming.entry)}</span>
+			</p>{/if}
 	{/if}
 </article>
-{#if sending}<Send {...sending} when={timeOf(sending.entry)} onchange={read} onclose={() => (sending = undefined)} />{/if}
+{#if sending}<Send
+		{...sending}
+		when={timeOf(sending.entry)}
+		onchange={read}
+		onclose={() => (sending = undefined)}
+	/>{/if}
 
 <style>
 	article {

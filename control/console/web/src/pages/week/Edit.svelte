@@ -16,15 +16,38 @@
 	import Theirs from '../groups/Theirs.svelte';
 	import { common } from '../../text/common';
 	import { readPicture, storePicture } from './ownPicture';
-	import { fromForm, hasLink, identity, timeOf, toForm, weekdays, type Entry, type FormEntry, type Week } from './week';
+	import {
+		fromForm,
+		hasLink,
+		identity,
+		timeOf,
+		toForm,
+		weekdays,
+		type Entry,
+		type FormEntry,
+		type Week,
+	} from './week';
 	import { weekWords as w } from './words';
 
 	/** Creates a week, or edits one; its link stays the same. */
 	let { week, ondone }: { week: Week | undefined; ondone: (saved?: boolean) => void } = $props();
 
 	let path = $state.raw(untrack(() => week && { domain: week.domain, slug: week.slug }));
-	const blank = (): FormEntry => ({ kind: 'weekly', days: [], date: '', from: '', until: '', title: '', url: '', text: '', picture: '', was: '', open: true });
-	const first = (): FormEntry[] => w().first.map(({ day, hours, title, text }) => toForm({ days: [day], hours, title, text, url: '' }));
+	const blank = (): FormEntry => ({
+		kind: 'weekly',
+		days: [],
+		date: '',
+		from: '',
+		until: '',
+		title: '',
+		url: '',
+		text: '',
+		picture: '',
+		was: '',
+		open: true,
+	});
+	const first = (): FormEntry[] =>
+		w().first.map(({ day, hours, title, text }) => toForm({ days: [day], hours, title, text, url: '' }));
 
 	let title = $state(untrack(() => week?.title ?? ''));
 	let gap = $state(untrack(() => week?.url ?? ''));
@@ -42,7 +65,9 @@
 	let error: unknown = $state.raw();
 
 	async function read(): Promise<Link | undefined> {
-		const { data, error: wrong } = path ? await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } })) : {};
+		const { data, error: wrong } = path
+			? await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } }))
+			: {};
 		error = wrong;
 		return data;
 	}
@@ -51,7 +76,10 @@
 		if (link) {
 			[title, gap, tags, base, theirs] = [link.title, link.url, link.tags ?? [], link, undefined];
 			// Entries with the link's default destination follow it.
-			entries = (link.week?.entries ?? []).map((e) => ({ ...toForm(e), ...(e.url === link.url && e.text?.includes('{link}') ? { url: '' } : {}) }));
+			entries = (link.week?.entries ?? []).map((e) => ({
+				...toForm(e),
+				...(e.url === link.url && e.text?.includes('{link}') ? { url: '' } : {}),
+			}));
 		}
 	}
 	/** Where posts in groups often lead. */
@@ -69,8 +97,19 @@
 		const key = onceKey();
 		const { data, error: wrong } = await settle(
 			path
-				? api.PATCH('/v1/links/{domain}/{slug}', { params: { path, header: { 'If-Match': `"${base?.revision}"`, 'Idempotency-Key': key } }, body })
-				: api.POST('/v1/links', { params: { header: { 'Idempotency-Key': key } }, body: { ...body, ...(domain ? { domain } : {}), ...(space ? { space } : {}), ...(slug.trim() ? { slug: slug.trim() } : {}) } }),
+				? api.PATCH('/v1/links/{domain}/{slug}', {
+						params: { path, header: { 'If-Match': `"${base?.revision}"`, 'Idempotency-Key': key } },
+						body,
+					})
+				: api.POST('/v1/links', {
+						params: { header: { 'Idempotency-Key': key } },
+						body: {
+							...body,
+							...(domain ? { domain } : {}),
+							...(space ? { space } : {}),
+							...(slug.trim() ? { slug: slug.trim() } : {}),
+						},
+					}),
 		);
 		let now = data;
 		error = wrong;
@@ -88,7 +127,8 @@
 		if (statusOf(wrong) === 412) {
 			theirs = await read();
 		}
-		if (now && error) { // the week is stored, but not all of its pictures
+		if (now && error) {
+			// the week is stored, but not all of its pictures
 			[path, base] = [{ domain: now.domain, slug: now.slug }, now];
 		} else if (now) {
 			toasts.show(w().saved);
@@ -122,36 +162,89 @@
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note><Button onclick={begin}>{common().again}</Button>{/if}
 {:else}
 	<form onsubmit={save}>
-		<datalist id="codes">{#each codes as code (code.short_url)}<option value={code.short_url}>{nameOf(code)}</option>{/each}</datalist>
+		<datalist id="codes">
+			{#each codes as code (code.short_url)}<option value={code.short_url}>{nameOf(code)}</option>{/each}
+		</datalist>
 		{#if !path}<p class="soft">{w().noneHow}</p>{/if}
 		<Field label={w().name} bind:value={title} maxlength={200} help={w().nameHow} />
-		<Field label={w().gap} type="url" placeholder="https://" required bind:value={gap} error={fieldError(error, 'url')} />
+		<Field
+			label={w().gap}
+			type="url"
+			placeholder="https://"
+			required
+			bind:value={gap}
+			error={fieldError(error, 'url')}
+		/>
 		{#if !path}
 			<DomainChoice bind:value={domain} bind:space />
 			<Field label={w().slug} optional bind:value={slug} error={fieldError(error, 'slug')} />
 		{/if}
-		<div><Tags label={w().tags} bind:value={tags} /><p class="second">{w().tagsHow}</p></div>
+		<div>
+			<Tags label={w().tags} bind:value={tags} />
+			<p class="second">{w().tagsHow}</p>
+		</div>
 		{#each entries as e, i (e)}
 			{@const wrong = (field: string) => fieldError(error, `week.entries[${i}]${field}`)}
 			<Fold title={e.title || w().more} summary={when(fromForm(e))} bind:open={e.open}>
 				<Field label={w().entry} bind:value={e.title} maxlength={60} error={wrong('.title') ?? wrong('')} />
-				<Segments label={w().when} bind:value={e.kind} options={[['weekly', w().weekly], ['once', w().once]]} />
+				<Segments
+					label={w().when}
+					bind:value={e.kind}
+					options={[
+						['weekly', w().weekly],
+						['once', w().once],
+					]}
+				/>
 				{#if e.kind === 'weekly'}
 					<div class="days" role="group" aria-label={w().when}>
-						{#each weekdays as day (day)}<button type="button" aria-pressed={e.days.includes(day)} onclick={() => toggle(e, day)}>{w().days[day]}</button>{/each}
+						{#each weekdays as day (day)}<button
+								type="button"
+								aria-pressed={e.days.includes(day)}
+								onclick={() => toggle(e, day)}
+							>
+								{w().days[day]}
+							</button>{/each}
 					</div>
 					{#if wrong('.days')}<p class="bad">{wrong('.days')}</p>{/if}
 				{:else}
 					<Field label={w().date} type="date" bind:value={e.date} error={wrong('.date') ?? wrong('.days')} />
 				{/if}
 				<div class="two">
-					<Field label={w().from} type="time" required={!!e.until} bind:value={e.from} error={wrong('.hours')} />
+					<Field
+						label={w().from}
+						type="time"
+						required={!!e.until}
+						bind:value={e.from}
+						error={wrong('.hours')}
+					/>
 					<Field label={w().until} type="time" required={!!e.from} bind:value={e.until} />
 				</div>
 				<p class="second">{w().hoursHow}</p>
-				<Field label={w().to} type="url" optional list="codes" placeholder={(hasLink(fromForm(e)) && gap) || 'https://'} bind:value={e.url} error={wrong('.url')} />
-				<Field label={w().text} lines bind:value={e.text} help={w().textHow(!!e.url)} maxlength={500} error={wrong('.text')} />
-				<label>{w().picture} <input type="file" accept="image/png,image/jpeg,image/gif,image/webp" onchange={(event) => (e.file = event.currentTarget.files?.[0])} /></label>
+				<Field
+					label={w().to}
+					type="url"
+					optional
+					list="codes"
+					placeholder={(hasLink(fromForm(e)) && gap) || 'https://'}
+					bind:value={e.url}
+					error={wrong('.url')}
+				/>
+				<Field
+					label={w().text}
+					lines
+					bind:value={e.text}
+					help={w().textHow(!!e.url)}
+					maxlength={500}
+					error={wrong('.text')}
+				/>
+				<label>
+					{w().picture}
+					<input
+						type="file"
+						accept="image/png,image/jpeg,image/gif,image/webp"
+						onchange={(event) => (e.file = event.currentTarget.files?.[0])}
+					/>
+				</label>
 				{#if path && e.picture && e.file === undefined}
 					{#await readPicture(path, e) then picture}
 						{#if picture}
@@ -161,12 +254,21 @@
 					{/await}
 					<div><Button kind="bare" icon="trash" onclick={() => (e.file = null)}>{w().removeOwn}</Button></div>
 				{/if}
-				<div><Button kind="bare" icon="trash" onclick={() => (entries = entries.filter((other) => other !== e))}>{w().remove(e.title)}</Button></div>
+				<div>
+					<Button kind="bare" icon="trash" onclick={() => (entries = entries.filter((other) => other !== e))}>
+						{w().remove(e.title)}
+					</Button>
+				</div>
 			</Fold>
 		{/each}
 		<div><Button icon="plus" onclick={() => (entries = [...entries, blank()])}>{w().more}</Button></div>
 		{#if theirs}
-			<Theirs lines={(theirs.week?.entries ?? []).map(said)} {busy} onmine={saveMine} ontheirs={() => take(theirs)} />
+			<Theirs
+				lines={(theirs.week?.entries ?? []).map(said)}
+				{busy}
+				onmine={saveMine}
+				ontheirs={() => take(theirs)}
+			/>
 		{:else}
 			{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 			<div class="ways">

@@ -47,11 +47,15 @@
 
 	const today = (week: Week) => (week.entries ?? []).filter((e) => e.today);
 	/** The days or date, and hours, in the domain's time zone. */
-	const when = (e: Shown) => `${e.date ? day(e.date) : (e.days ?? []).map((d) => w().days[d]).join(' ')} ${timeOf(e)}`;
+	const when = (e: Shown) =>
+		`${e.date ? day(e.date) : (e.days ?? []).map((d) => w().days[d]).join(' ')} ${timeOf(e)}`;
 
 	async function calendar(week: Week) {
 		const { data, error: wrong } = await settle(
-			api.GET('/v1/weeks/{domain}/{slug}/calendar', { params: { path: { domain: week.domain, slug: week.slug } }, parseAs: 'blob' }),
+			api.GET('/v1/weeks/{domain}/{slug}/calendar', {
+				params: { path: { domain: week.domain, slug: week.slug } },
+				parseAs: 'blob',
+			}),
 		);
 		error = wrong;
 		if (data) {
@@ -63,7 +67,11 @@
 <Tabs />
 <header>
 	<h1>{w().title}</h1>
-	{#if session.may('create-link') && !editing}<div class="actions"><Button kind={weeks?.length ? 'tool' : 'main'} icon="plus" onclick={() => (editing = 'new')}>{w().add}</Button></div>{/if}
+	{#if session.may('create-link') && !editing}<div class="actions">
+			<Button kind={weeks?.length ? 'tool' : 'main'} icon="plus" onclick={() => (editing = 'new')}>
+				{w().add}
+			</Button>
+		</div>{/if}
 </header>
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#if editing}
@@ -81,8 +89,14 @@
 	{#if weeks?.length === 0}<Empty title={w().none}>{w().noneHow}</Empty>{/if}
 	{#each weeks ?? [] as week (week.short_url)}
 		<section>
-			<h2>{#if week.whole}<a href={linkPath(week.domain, week.slug)}>{escapeControls(week.title || week.slug)}</a>{:else}{escapeControls(week.title || week.slug)}{/if}</h2>
-			<p class="second">{week.short_url}{#if week.for?.length}<br />{w().groups(week.for.length)}{/if}</p>
+			<h2>
+				{#if week.whole}<a href={linkPath(week.domain, week.slug)}>
+						{escapeControls(week.title || week.slug)}
+					</a>{:else}{escapeControls(week.title || week.slug)}{/if}
+			</h2>
+			<p class="second">
+				{week.short_url}{#if week.for?.length}<br />{w().groups(week.for.length)}{/if}
+			</p>
 			{#if !week.open}<Note>{w().closed}</Note>{/if}
 			<h3>{w().today}</h3>
 			{#each today(week) as entry (entry.entry)}
@@ -91,9 +105,20 @@
 					<p><strong>{escapeControls(entry.title)}</strong> <span class="second">{timeOf(entry)}</span></p>
 					<p class="text">{escapeControls(entry.post)}</p>
 					{#if to.length && to.every((group) => postIn(entry, group))}
-						<ul>{#each to as group (group.from)}{@const post = postIn(entry, group)}<li>{escapeControls(group.name)}{#if post}<span class="second">{todayWords().post(post)}</span>{/if}</li>{/each}</ul>
+						<ul>
+							{#each to as group (group.from)}{@const post = postIn(entry, group)}
+								<li>
+									{escapeControls(group.name)}{#if post}<span class="second">
+											{todayWords().post(post)}
+										</span>{/if}
+								</li>{/each}
+						</ul>
 					{:else}
-						<div class="ways"><Button kind="main" onclick={() => (sending = { week, entry })}>{todayWords().posts}</Button></div>
+						<div class="ways">
+							<Button kind="main" onclick={() => (sending = { week, entry })}>
+								{todayWords().posts}
+							</Button>
+						</div>
 					{/if}
 				</article>
 			{:else}
@@ -102,8 +127,18 @@
 			<ul>
 				{#each (week.entries ?? []).filter((e) => !e.today) as entry (entry.entry)}
 					<li>
-						<div><strong>{escapeControls(entry.title)}</strong><br /><span class="second">{when(entry)}{entry.begins ? '' : ` · ${w().over}`}</span></div>
-						<Button kind="bare" label={`${todayWords().send}: ${entry.title}`} onclick={() => (sending = { week, entry })}>{todayWords().send}</Button>
+						<div>
+							<strong>{escapeControls(entry.title)}</strong><br /><span class="second">
+								{when(entry)}{entry.begins ? '' : ` · ${w().over}`}
+							</span>
+						</div>
+						<Button
+							kind="bare"
+							label={`${todayWords().send}: ${entry.title}`}
+							onclick={() => (sending = { week, entry })}
+						>
+							{todayWords().send}
+						</Button>
 					</li>
 				{/each}
 			</ul>
@@ -118,7 +153,14 @@
 		</section>
 	{/each}
 {/if}
-{#if sending}<Send {...sending} when={when(sending.entry)} groups={firstTheirs(sending.week)} choose onchange={read} onclose={() => (sending = undefined)} />{/if}
+{#if sending}<Send
+		{...sending}
+		when={when(sending.entry)}
+		groups={firstTheirs(sending.week)}
+		choose
+		onchange={read}
+		onclose={() => (sending = undefined)}
+	/>{/if}
 
 <style>
 	header {

@@ -11,18 +11,28 @@ const named = (week: Pick<Week, 'domain' | 'slug' | 'revision'>, entry: Pick<Sho
 });
 
 /** Undefined: the entry has no picture. */
-export async function readPicture(week: Pick<Week, 'domain' | 'slug'>, entry: Pick<Shown, 'picture'>): Promise<Blob | undefined> {
+export async function readPicture(
+	week: Pick<Week, 'domain' | 'slug'>,
+	entry: Pick<Shown, 'picture'>,
+): Promise<Blob | undefined> {
 	if (!entry.picture) {
 		return undefined;
 	}
 	const { data } = await settle(
-		api.GET('/v1/weeks/{domain}/{slug}/pictures/{picture}', { params: { path: { domain: week.domain, slug: week.slug, picture: entry.picture } }, parseAs: 'blob' }),
+		api.GET('/v1/weeks/{domain}/{slug}/pictures/{picture}', {
+			params: { path: { domain: week.domain, slug: week.slug, picture: entry.picture } },
+			parseAs: 'blob',
+		}),
 	);
 	return data as unknown as Blob | undefined;
 }
 
 /** Stores or replaces the picture, and returns the changed link or the error. */
-export async function storePicture(week: Parameters<typeof named>[0], entry: Parameters<typeof named>[1], file: File): Promise<{ data?: Link | undefined; error?: unknown }> {
+export async function storePicture(
+	week: Parameters<typeof named>[0],
+	entry: Parameters<typeof named>[1],
+	file: File,
+): Promise<{ data?: Link | undefined; error?: unknown }> {
 	let picture: Blob;
 	try {
 		picture = await normalize(file);
@@ -58,5 +68,7 @@ async function normalize(file: File): Promise<Blob> {
 		on.drawImage(whole, 0, 0, canvas.width, canvas.height);
 	}
 	whole.close();
-	return new Promise((resolve, reject) => canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('no picture'))), 'image/jpeg', 0.9));
+	return new Promise((resolve, reject) =>
+		canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('no picture'))), 'image/jpeg', 0.9),
+	);
 }

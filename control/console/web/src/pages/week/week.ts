@@ -46,14 +46,29 @@ export function sameEntry(weeks: Week[], was: { week: Week; entry: Shown }): { w
 
 export function toForm(e: Entry): FormEntry {
 	const [from = '', until = ''] = (e.hours ?? '').split('-');
-	return { kind: e.date ? 'once' : 'weekly', days: [...(e.days ?? [])], date: e.date ?? '', from, until: until === '24:00' ? '00:00' : until, title: e.title, url: e.url ?? '', text: (e.text ?? '').replaceAll('{link}', weekWords().link), picture: e.picture ?? '', was: identity(e), open: false };
+	return {
+		kind: e.date ? 'once' : 'weekly',
+		days: [...(e.days ?? [])],
+		date: e.date ?? '',
+		from,
+		until: until === '24:00' ? '00:00' : until,
+		title: e.title,
+		url: e.url ?? '',
+		text: (e.text ?? '').replaceAll('{link}', weekWords().link),
+		picture: e.picture ?? '',
+		was: identity(e),
+		open: false,
+	};
 }
 
 export function fromForm(t: FormEntry): Entry {
 	return {
 		...(t.kind === 'once' ? { date: t.date } : { days: t.days }),
 		...(t.from ? { hours: `${t.from}-${t.until === '00:00' ? '24:00' : t.until}` } : {}),
-		title: t.title, url: t.url.trim(), text: t.text.replaceAll('【链接】', '{link}'), ...(t.picture && t.file !== null ? { picture: t.picture } : {}),
+		title: t.title,
+		url: t.url.trim(),
+		text: t.text.replaceAll('【链接】', '{link}'),
+		...(t.picture && t.file !== null ? { picture: t.picture } : {}),
 	};
 }
 
@@ -66,23 +81,40 @@ export const linkFrom = (url: string, from: string): string => (from ? `${url}?f
 /** The groups that a week is for, and the others in which it can be posted. */
 export function groupsOf(week: Week, all: Group[]): { groups: Group[]; others: Group[]; empty: number } {
 	const own = all.filter((g) => g.domain === week.domain && week.groups?.includes(g.from));
-	const empty = all.filter((g) => !own.includes(g) && own.some((o) => o.domain === g.domain && o.slug === g.slug)).length; // still waiting for their turn
-	return { groups: own.filter((g) => week.for?.includes(g.from)), others: own.filter((g) => !week.for?.includes(g.from)), empty };
+	const empty = all.filter(
+		(g) => !own.includes(g) && own.some((o) => o.domain === g.domain && o.slug === g.slug),
+	).length; // still waiting for their turn
+	return {
+		groups: own.filter((g) => week.for?.includes(g.from)),
+		others: own.filter((g) => !week.for?.includes(g.from)),
+		empty,
+	};
 }
 
 /** What was done with an entry in a group today. */
-export const postIn = (entry: Shown, group: Group | undefined): Post | undefined => entry.posts?.find((post) => post.from === group?.from);
+export const postIn = (entry: Shown, group: Group | undefined): Post | undefined =>
+	entry.posts?.find((post) => post.from === group?.from);
 
 /** Tells colleagues that an entry was posted in a group, or is not to be today. Returns the error, if any. */
 export async function recordPost({ slug }: Week, entry: Shown, group: Group, skipped: boolean): Promise<unknown> {
-	const params = () => ({ path: { domain: group.domain, slug: group.slug, slot: group.slot }, header: { 'Idempotency-Key': onceKey() } });
+	const params = () => ({
+		path: { domain: group.domain, slug: group.slug, slot: group.slot },
+		header: { 'Idempotency-Key': onceKey() },
+	});
 	if (!skipped && group.suggest && session.may('update-live-slot')) {
-		await settle(api.PATCH('/v1/live-codes/{domain}/{slug}/slots/{slot}', { params: params(), body: { care: 'revive' } }));
+		await settle(
+			api.PATCH('/v1/live-codes/{domain}/{slug}/slots/{slot}', { params: params(), body: { care: 'revive' } }),
+		);
 	}
 	if (!entry.today || !session.may('record-week-post')) {
 		return undefined;
 	}
-	const { error } = await settle(api.POST('/v1/live-codes/{domain}/{slug}/slots/{slot}/posts', { params: params(), body: { week: slug, hours: entry.hours ?? '', skipped } }));
+	const { error } = await settle(
+		api.POST('/v1/live-codes/{domain}/{slug}/slots/{slot}/posts', {
+			params: params(),
+			body: { week: slug, hours: entry.hours ?? '', skipped },
+		}),
+	);
 	return error;
 }
 
@@ -97,10 +129,21 @@ export function postOf(e: Pick<Entry, 'title' | 'text' | 'url'>, url: string): s
 
 /** Draws a picture 1080 pixels wide: the operator's own or hills, and below it the titles of the week and the entry, and its time,
  * beside the link's QR code, whose clicks count for a group if from names one. */
-export async function draw(week: Week, title: string, when: string, scan: string, own: Blob | undefined, from = ''): Promise<Blob> {
+export async function draw(
+	week: Week,
+	title: string,
+	when: string,
+	scan: string,
+	own: Blob | undefined,
+	from = '',
+): Promise<Blob> {
 	const [width, margin, size] = [1080, 64, 400];
 	const { data, error } = await api.GET('/v1/links/{domain}/{slug}/qr', {
-		params: { path: { domain: week.domain, slug: week.slug }, query: { size, margin: 1, format: 'png', ...(from ? { source: from } : {}) } }, parseAs: 'blob',
+		params: {
+			path: { domain: week.domain, slug: week.slug },
+			query: { size, margin: 1, format: 'png', ...(from ? { source: from } : {}) },
+		},
+		parseAs: 'blob',
 	});
 	if (!data) {
 		throw error;
@@ -128,8 +171,17 @@ export async function draw(week: Week, title: string, when: string, scan: string
 	const family = getComputedStyle(document.body).fontFamily;
 	const room = width - 3 * margin - size;
 	const large = [64, 48].find((px) => wrap(on, title, `700 ${px}px ${family}`, room).length <= 2) ?? 36;
-	const texts = [[week.title, '400 38px', 48, ink, 2], [title, `700 ${large}px`, large * 1.25, ink, 5], [when, '400 38px', 60, ink, 2], [scan, '600 38px', 60, accent, 1]] as const;
-	const lines = texts.flatMap(([text, font, step, color, most]) => wrap(on, text, `${font} ${family}`, room).slice(0, most).map((line) => ({ line, font: `${font} ${family}`, step, color })));
+	const texts = [
+		[week.title, '400 38px', 48, ink, 2],
+		[title, `700 ${large}px`, large * 1.25, ink, 5],
+		[when, '400 38px', 60, ink, 2],
+		[scan, '600 38px', 60, accent, 1],
+	] as const;
+	const lines = texts.flatMap(([text, font, step, color, most]) =>
+		wrap(on, text, `${font} ${family}`, room)
+			.slice(0, most)
+			.map((line) => ({ line, font: `${font} ${family}`, step, color })),
+	);
 	on.textBaseline = 'middle';
 	let y = above + margin + (size - lines.reduce((sum, { step }) => sum + step, 0)) / 2;
 	for (const { line, font, step, color } of lines) {

@@ -5,7 +5,8 @@ export const weekWords = words({
 		title: 'Weekly schedule',
 		add: 'New schedule',
 		none: 'No schedules yet',
-		noneHow: 'One schedule serves all your groups: write the messages once, and each group gets them with its own link.',
+		noneHow:
+			'One schedule serves all your groups: write the messages once, and each group gets them with its own link.',
 		groups: (n: number) => (n === 1 ? 'Posted in 1 group' : `Posted in ${n} groups, each with its own link`),
 		today: 'Today',
 		quiet: 'Nothing is scheduled today. The link goes to',
@@ -26,7 +27,8 @@ export const weekWords = words({
 		gap: 'At other times, the link goes to',
 		slug: 'Custom ending',
 		tags: 'Which groups is it for?',
-		tagsHow: 'Enter a tag of their live codes. Today then lists these groups first. Without a tag, it is for all groups. Campaigns that include links with the tag also count this schedule’s link.',
+		tagsHow:
+			'Enter a tag of their live codes. Today then lists these groups first. Without a tag, it is for all groups. Campaigns that include links with the tag also count this schedule’s link.',
 		entry: 'Title',
 		when: 'When',
 		weekly: 'Every week',
@@ -37,19 +39,36 @@ export const weekWords = words({
 		hoursHow: 'Leave both empty for the whole day.',
 		to: 'The link goes to',
 		text: 'Text to post',
-		link: '{link}', textHow: (linked: boolean) => `{link} will be replaced with the short link. If you leave it out, ${linked ? 'the link is added at the end' : 'only the text is posted'}.`, picture: 'Picture',
+		link: '{link}',
+		textHow: (linked: boolean) =>
+			`{link} will be replaced with the short link. If you leave it out, ${linked ? 'the link is added at the end' : 'only the text is posted'}.`,
+		picture: 'Picture',
 		more: 'Add an entry',
 		remove: (title: string) => `Remove ${title}`,
 		create: 'Create the schedule',
 		saved: 'Saved. The link now follows this schedule.',
-		told: 'The notices, welcome messages and guides of your groups may still mention the old schedule.', check: 'Check them',
+		told: 'The notices, welcome messages and guides of your groups may still mention the old schedule.',
+		check: 'Check them',
 		pictured: 'with a picture',
-		days: { mon: 'Mon', tue: 'Tue', wed: 'Wed', thu: 'Thu', fri: 'Fri', sat: 'Sat', sun: 'Sun' } as Record<string, string>,
+		days: { mon: 'Mon', tue: 'Tue', wed: 'Wed', thu: 'Thu', fri: 'Fri', sat: 'Sat', sun: 'Sun' } as Record<
+			string,
+			string
+		>,
 		first: [
 			{ day: 'mon', hours: '', title: 'Monday coupon', text: 'This week’s coupon is here: {link}' },
-			{ day: 'wed', hours: '20:00-22:00', title: 'Wednesday live show', text: 'We are live tonight from 20:00 to 22:00. Join us: {link}' },
+			{
+				day: 'wed',
+				hours: '20:00-22:00',
+				title: 'Wednesday live show',
+				text: 'We are live tonight from 20:00 to 22:00. Join us: {link}',
+			},
 			{ day: 'fri', hours: '', title: 'Friday sale', text: 'Friday prices, today only: {link}' },
-			{ day: 'sun', hours: '', title: 'Sunday stories', text: 'What did you buy this week? Show us, and see what others say: {link}' },
+			{
+				day: 'sun',
+				hours: '',
+				title: 'Sunday stories',
+				text: 'What did you buy this week? Show us, and see what others say: {link}',
+			},
 		],
 	},
 	zh: {
@@ -77,7 +96,8 @@ export const weekWords = words({
 		gap: '没有安排时，链接打开',
 		slug: '短链后缀',
 		tags: '发给哪些群？',
-		tagsHow: '填群活码的标签，「今天」就先列出这些群。不填就是所有群。包含这个标签的活动，也会计入这张排期表的短链。',
+		tagsHow:
+			'填群活码的标签，「今天」就先列出这些群。不填就是所有群。包含这个标签的活动，也会计入这张排期表的短链。',
 		entry: '标题',
 		when: '时间',
 		weekly: '每周',
@@ -88,14 +108,21 @@ export const weekWords = words({
 		hoursHow: '都不填就是全天。',
 		to: '链接打开',
 		text: '要发的文案',
-		link: '【链接】', textHow: (linked: boolean) => `发的时候，【链接】会换成短链。没写的话，${linked ? '短链会放在最后' : '只发文案'}。`, picture: '配图',
+		link: '【链接】',
+		textHow: (linked: boolean) =>
+			`发的时候，【链接】会换成短链。没写的话，${linked ? '短链会放在最后' : '只发文案'}。`,
+		picture: '配图',
 		more: '加一条',
 		remove: (title: string) => `删除${title}`,
 		create: '创建排期表',
 		saved: '已保存，链接从现在起按排期表打开。',
-		told: '各群的提示、新人欢迎语和同事守则里，可能还写着旧的安排。', check: '去改一改',
+		told: '各群的提示、新人欢迎语和同事守则里，可能还写着旧的安排。',
+		check: '去改一改',
 		pictured: '有配图',
-		days: { mon: '周一', tue: '周二', wed: '周三', thu: '周四', fri: '周五', sat: '周六', sun: '周日' } as Record<string, string>,
+		days: { mon: '周一', tue: '周二', wed: '周三', thu: '周四', fri: '周五', sat: '周六', sun: '周日' } as Record<
+			string,
+			string
+		>,
 		first: [
 			{ day: 'mon', hours: '', title: '周一领券', text: '本周优惠券来啦，点这里领：{link}' },
 			{ day: 'wed', hours: '20:00-22:00', title: '周三直播', text: '今晚 8 点到 10 点直播，点这里进：{link}' },
