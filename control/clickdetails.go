@@ -22,7 +22,7 @@ const (
 
 // keepRows writes the clicks of days before one to files.
 func (s *Server) keepRows(ctx context.Context, before clicks.Day) error {
-	err := s.node.Read(ctx, true, func(r raftstore.Reader) error { return report.UpdateDetails(r, s.details) })
+	err := s.node.ReadLocal(ctx, func(r raftstore.Reader) error { return report.UpdateDetails(r, s.details) })
 	if err == nil {
 		err = s.details.Keep(before)
 	}

@@ -244,7 +244,7 @@ func (s *Server) serve(closing context.Context) {
 	if s.config.ClickHouse != "" {
 		domains := &catalog.Cache{}
 		copier := &clickhouse.Copier{
-			URL: s.config.ClickHouse, Client: &http.Client{Timeout: time.Minute}, Leads: s.node.Leads, Read: s.node.Read, Logger: s.config.Logger.With("part", "clicks"),
+			URL: s.config.ClickHouse, Client: &http.Client{Timeout: time.Minute}, Leads: s.node.Leads, ReadLocal: s.node.ReadLocal, Logger: s.config.Logger.With("part", "clicks"),
 			Zones: func(r raftstore.Reader) (func(link.Domain) *time.Location, error) {
 				view, err := domains.Read(r)
 				if err != nil {

@@ -55,7 +55,7 @@ func (s *service) getAcme(ctx context.Context, _ *struct{}) (*output[acmeBody], 
 }
 
 func (s *service) acmeSettings(ctx context.Context) (settings state.Acme, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		settings, err = state.GetAcme(r)
 		return err
 	})

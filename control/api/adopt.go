@@ -86,7 +86,7 @@ func adoptOne[Shown any](
 ) func(context.Context, *adoptInput) (*output[Shown], error) {
 	return func(ctx context.Context, in *adoptInput) (*output[Shown], error) {
 		build := func() (operations []*statepb.Operation, err error) {
-			err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+			err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 				adoptions, err := check(ctx, r, in.Name)
 				for _, adopt := range adoptions {
 					operations = append(operations, &statepb.Operation{Operation: &statepb.Operation_Adopt{Adopt: adopt}})

@@ -100,7 +100,7 @@ func (s *service) tagsOf(ctx context.Context, c *state.Campaign) ([]string, erro
 	if c.Reach == nil {
 		return tags, nil
 	}
-	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		status, err := s.search.Update(state.Seen(r, nil))
 		if err == nil && status == search.Missing {
 			return s.unindexed("figures for tags")
@@ -131,7 +131,7 @@ type sendReportInput struct {
 // sendReport sends a campaign's report as it is now.
 func (s *service) sendReport(ctx context.Context, in *sendReportInput) (*changeResult, error) {
 	var one announcement
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		c, err := state.GetCampaign(r, in.Name)
 		if err != nil {
 			return err
@@ -160,7 +160,7 @@ func (s *service) sendReport(ctx context.Context, in *sendReportInput) (*changeR
 
 // dueToday returns what has not been announced today, on domains where it is late enough.
 func (s *service) dueToday(ctx context.Context) (due []announcement, err error) {
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		if err != nil || version < state.CampaignVersion {
 			return err
@@ -244,7 +244,7 @@ func (s *service) sayResults(c *state.Campaign, f ClickFilter, worth func(*campa
 			return "", "", "", err
 		}
 		page := s.resultsPage(f)
-		err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+		err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 			shared, locked, err := s.sharedPage(r, reader, f)
 			if shared != "" && !locked { // whoever reads it in a chat may have neither an account nor a password
 				page = shared
@@ -259,7 +259,7 @@ func (s *service) sayResults(c *state.Campaign, f ClickFilter, worth func(*campa
 func (s *service) silence(domain link.Domain, zone *time.Location) announcement {
 	return announcement{about: "silent " + string(domain), kind: state.EventSilent, domain: domain, say: func(ctx context.Context) (title, english, chinese string, err error) {
 		r := &campaign.Results{}
-		err = s.backend.Read(ctx, true, func(reader raftstore.Reader) (err error) {
+		err = s.backend.ReadLocal(ctx, func(reader raftstore.Reader) (err error) {
 			r.Steps, err = silentApps(ctx, reader, domain, dayIn(s.now(), zone))
 			return err
 		})

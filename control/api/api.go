@@ -41,9 +41,10 @@ type Backend interface {
 	// catalog with this mark; nil: against none. When the catalog has changed since, it
 	// fails with peer.ErrStaleCatalog and proposes nothing.
 	ProposeOn(ctx context.Context, catalog []byte, command *statepb.Command) (*statepb.Result, error)
-	// Read calls read with a view of the state: a linearizable one, or, if stale, this
-	// node's own.
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
+	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
+	// ReadLocal calls read with this node's own view of the state, which may lag behind.
+	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 	// Edges lists the connected edges.
 	Edges() []feed.Edge
 	// Fleet returns the revision of the last change that is sent to edges, and a channel

@@ -70,7 +70,7 @@ func showApplicant(view *catalog.View, a *state.Applicant) (applicantBody, error
 
 func (s *service) approveApplicant(ctx context.Context, in *applicantInput) (*output[userBody], error) {
 	var applicant *state.Applicant
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		applicant, err = state.GetApplicant(r, in.ID)
 		return err
 	})
@@ -81,7 +81,7 @@ func (s *service) approveApplicant(ctx context.Context, in *applicantInput) (*ou
 		return nil, problem(http.StatusNotFound, "there is no applicant "+in.ID+"; GET /v1/applicants lists who waits")
 	}
 	find := func() (u *state.User, err error) {
-		err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 			u, err = approvedUser(r, applicant)
 			return err
 		})

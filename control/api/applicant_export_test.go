@@ -14,7 +14,7 @@ import (
 func (a *API) LetIn(ctx context.Context, provider string, from netip.Addr, who signin.Person) (string, error) {
 	ctx = context.WithValue(ctx, callerKey{}, &caller{address: from})
 	var p *state.Provider
-	if err := a.service.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	if err := a.service.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		p, err = state.GetProvider(r, provider)
 		return err
 	}); err != nil {

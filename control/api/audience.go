@@ -31,7 +31,7 @@ func (s *service) audience(ctx context.Context) (*audience.Audience, error) {
 	a := &s.audiences
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		book, err := state.Customers(r)
 		switch {
 		case err != nil || a.now != nil && a.now.Changes == book.GetChanges() && a.now.At.YearDay() == s.now().YearDay():
@@ -73,7 +73,7 @@ func (s *service) readAudiences(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+		if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 			now, err := s.readAudience(r)
 			if err == nil {
 				s.audiences.mu.Lock()

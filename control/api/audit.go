@@ -112,7 +112,7 @@ func (s *service) listAudit(ctx context.Context, in *listAuditInput) (*listAudit
 			query.Actors = append(query.Actors, id)
 		}
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		u, err := state.FindUser(r, in.Token)
 		if err != nil {
 			return err
@@ -139,7 +139,7 @@ func (s *service) listAudit(ctx context.Context, in *listAuditInput) (*listAudit
 
 func (s *service) verifyAudit(ctx context.Context, _ *struct{}) (*verifyAuditOutput, error) {
 	out := &verifyAuditOutput{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		log, err := state.VerifyAudit(r)
 		if err != nil && !errors.Is(err, auth.ErrBroken) {
 			return err
@@ -164,7 +164,7 @@ func (s *service) exportAudit(ctx context.Context, _ *struct{}) (*huma.StreamRes
 		encoder := json.NewEncoder(w)
 		encoder.SetEscapeHTML(false)
 		began := false
-		err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+		err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 			stream.SetHeader("Content-Type", "application/x-ndjson")
 			began = true
 			sendHeader(stream)
@@ -189,7 +189,7 @@ func (s *service) exportAudit(ctx context.Context, _ *struct{}) (*huma.StreamRes
 
 func (s *service) getAuditRetention(ctx context.Context, _ *struct{}) (*auditRetentionOutput, error) {
 	out := &auditRetentionOutput{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		records, size, err := state.AuditKeeps(r)
 		out.Body = AuditRetention{Records: int(records), Bytes: int(size)}
 		return err

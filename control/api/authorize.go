@@ -143,7 +143,7 @@ func (s *service) keepToLinks(ctx huma.Context, domain link.Domain) error {
 	}
 	key := link.Key{Domain: domain, Slug: slug}
 	var sees, changes, found bool
-	err = s.backend.Read(ctx.Context(), false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx.Context(), func(r raftstore.Reader) (err error) {
 		if sees, found, err = state.Reaches(r, key, c.grant.See); err == nil {
 			changes, _, err = state.Reaches(r, key, c.grant.Change)
 		}

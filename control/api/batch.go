@@ -127,7 +127,7 @@ func (s *service) batches(to *operations) {
 }
 
 func (s *service) createLinks(ctx context.Context, in *batchInput) (*output[batchBody], error) {
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

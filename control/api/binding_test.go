@@ -76,7 +76,7 @@ func TestTemplatesHideSecrets(t *testing.T) {
 	}
 	n.do("POST", "/v1/links", `{"slug":"a","url":"https://example.org/","template":"spring"}`).want(201)
 	stored := ""
-	if err := n.state.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := n.state.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		l, err := state.GetLink(r, link.Key{Domain: "go.example.com", Slug: "a"})
 		if err == nil && l != nil {
 			stored = string(l.Filters[0].Params)

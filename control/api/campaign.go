@@ -118,7 +118,7 @@ func showCampaign(view *catalog.View, found *judged[state.Campaign]) (campaignBo
 
 // changeableCampaign returns the campaign of a name, nil if there is none, and an error if the caller may not change it.
 func (s *service) changeableCampaign(ctx context.Context, name string) (c *state.Campaign, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		c, err = state.GetCampaign(r, name)
 		return err
 	})
@@ -146,7 +146,7 @@ func (s *service) adoptCampaign(ctx context.Context, r raftstore.Reader, name st
 // checkCampaignPlace refuses a domain or a space that is outside a campaign's place, or for a new one outside the
 // caller's own.
 func (s *service) checkCampaignPlace(ctx context.Context, old *state.Campaign, named auth.Place) error {
-	checker, err := s.checker(ctx, true)
+	checker, err := s.localChecker(ctx)
 	if err != nil {
 		return err
 	}

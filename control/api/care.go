@@ -64,7 +64,7 @@ func (s *service) listCare(ctx context.Context, _ *struct{}) (*listCareOutput, e
 	out := &listCareOutput{}
 	out.Body.Groups = []careBody{}
 	grant, now := callerOf(ctx).grant, s.now()
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

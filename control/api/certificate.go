@@ -151,13 +151,13 @@ func (s *service) certificates(to *operations) {
 func (s *service) listCertificates(ctx context.Context, _ *struct{}) (*listCertificatesOutput, error) {
 	out := &listCertificatesOutput{}
 	var err error
-	out.Body.Certificates, err = s.readCertificates(ctx, false)
+	out.Body.Certificates, err = s.readCertificates(ctx, s.backend.ReadLatest)
 	return out, err
 }
 
-func (s *service) readCertificates(ctx context.Context, stale bool) ([]managedCertificate, error) {
+func (s *service) readCertificates(ctx context.Context, read ReadFunc) ([]managedCertificate, error) {
 	bodies := []managedCertificate{}
-	err := s.backend.Read(ctx, stale, func(r raftstore.Reader) error {
+	err := read(ctx, func(r raftstore.Reader) error {
 		settings, err := state.GetAcme(r)
 		if err != nil {
 			return err
@@ -175,7 +175,7 @@ func (s *service) getCertificate(ctx context.Context, in *CertificatePath) (*out
 	name := strings.ToLower(in.Name)
 	var c *state.Certificate
 	var settings state.Acme
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if settings, err = state.GetAcme(r); err == nil {
 			c, err = state.GetCertificate(r, name)
 		}

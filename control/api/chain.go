@@ -47,7 +47,7 @@ func (s *service) chain(to *operations) {
 
 func (s *service) readChain(ctx context.Context) (body chainBody, err error) {
 	body.Filters, body.Params = []string{}, map[string]json.RawMessage{}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		chain, filters, err := chainAndFilters(r)
 		for _, place := range chain.GetPlaces() {
 			body.Filters = append(body.Filters, place.GetFilter())
@@ -109,7 +109,7 @@ func (s *service) places(ctx context.Context, fields *ChainFields) (places []*st
 			problems = append(problems, &link.FieldError{Field: "params." + name, Reason: "is for a filter that is missing from the filters field", Hint: "add the filter there, or leave its parameters out"})
 		}
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		chain, filters, err := chainAndFilters(r)
 		if err != nil {
 			return err

@@ -159,7 +159,7 @@ func (s *service) visit(ctx context.Context, t *TriedVisit, known *visit.Catalog
 		return v, err
 	}
 	v.More = &abi.Given{Headers: t.Headers, Cookies: t.Cookies, Find: lists.Listed}
-	return v, s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return v, s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

@@ -57,7 +57,7 @@ func (s *service) conversions(to *operations) {
 
 // saleContext returns what is needed to check sales.
 func (s *service) saleContext(ctx context.Context) (view *catalog.View, key []byte, err error) {
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		secret, err := state.Secret(r)
 		if err == nil {
 			key, err = feed.DeriveKey(secret, feed.PurposeClick)
@@ -110,7 +110,7 @@ func (s *service) permitSale(ctx context.Context, view *catalog.View, sale *feed
 	if len(sale.GetClick()) == 0 { // the order is then the domain's
 		return view.NewChecker(grant).CheckDomain(sale.GetDomain())
 	}
-	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		space, _, err := state.SpaceOfClick(r, sale.GetClick())
 		if err == nil && space != grant.Space {
 			return link.Refuse("click", "", "is a click on a link outside the token's space", "report it with a token for that link")

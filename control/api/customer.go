@@ -131,7 +131,7 @@ func (s *service) customers(to *operations) {
 }
 
 func (s *service) getCustomerKey(ctx context.Context, in *CustomerDomain) (*customerKeyOutput, error) {
-	view, err := s.checker(ctx, true)
+	view, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (s *service) getCustomerKey(ctx context.Context, in *CustomerDomain) (*cust
 	if out.Body.Domain, err = s.customerDomain(ctx, name); err != nil {
 		return nil, err
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		key, err := state.CustomerKey(r, out.Body.Domain)
 		out.Body.Key = hex.EncodeToString(key)
 		return err
@@ -153,7 +153,7 @@ func (s *service) getCustomerKey(ctx context.Context, in *CustomerDomain) (*cust
 
 // fleetKey returns the key for a purpose.
 func (s *service) fleetKey(ctx context.Context, purpose string) (key []byte, err error) {
-	return key, s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return key, s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		secret, err := state.Secret(r)
 		if err == nil {
 			key, err = feed.DeriveKey(secret, purpose)
@@ -164,7 +164,7 @@ func (s *service) fleetKey(ctx context.Context, purpose string) (key []byte, err
 
 // customerDomain returns a domain whose customers the caller may see; empty: the only one, or the default.
 func (s *service) customerDomain(ctx context.Context, name string) (string, error) {
-	view, err := s.checker(ctx, true)
+	view, err := s.localChecker(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -211,7 +211,7 @@ func (s *service) getTiers(ctx context.Context, in *CustomerDomain) (*struct{ Bo
 		body.Customers += sum.People
 		body.Tiers = append(body.Tiers, tierBody{t.String(), sum.People, float64(sum.Value) / sales.Scale, sum.Came, sum.Went})
 	}
-	return &struct{ Body tiersBody }{body}, s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return &struct{ Body tiersBody }{body}, s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		today, _ := clicks.DayOf(all.At)
 		total, err := report.Question{
 			Subjects: []report.Subject{report.Always(clicks.Subject{Kind: clicks.OfDomain, Domain: link.Domain(place.Domain)})}, From: today - audience.Seen + 1, To: today,
@@ -243,7 +243,7 @@ func (s *service) listCustomers(ctx context.Context, in *listCustomersInput) (*l
 		page = append(page, p)
 	}
 	listed := make([]customerBody, len(page))
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		reading, failed := sync.WaitGroup{}, make([]error, runtime.GOMAXPROCS(0))
 		for part := range failed {
 			reading.Go(func() {

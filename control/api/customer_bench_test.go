@@ -44,12 +44,16 @@ type stored struct {
 	store *raftstore.Store
 }
 
-func (s *stored) Read(_ context.Context, _ bool, read func(raftstore.Reader) error) error {
+func (s *stored) ReadLatest(_ context.Context, read func(raftstore.Reader) error) error {
 	view, err := s.store.View()
 	if err != nil {
 		return err
 	}
 	return errors.Join(read(view), view.Close())
+}
+
+func (s *stored) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return s.ReadLatest(ctx, read)
 }
 
 // copying is a state machine that can copy the state of a new cluster, and the orders of a day.
@@ -65,7 +69,7 @@ func (c copying) Apply(entry raftstore.Entry, r raftstore.Reader, b raftstore.Ba
 	if string(entry.Data) != "new" {
 		return c.Machine.Apply(entry, r, b)
 	}
-	return nil, c.from.Read(context.Background(), true, func(r raftstore.Reader) error {
+	return nil, c.from.ReadLocal(context.Background(), func(r raftstore.Reader) error {
 		for item, err := range r.Scan(nil, nil) {
 			if err != nil {
 				return err
@@ -140,7 +144,7 @@ func openOrders(b *testing.B) *stored {
 	b.Cleanup(func() { check(store.Close()) })
 	s := &stored{store: store}
 	made := 0
-	check(s.Read(b.Context(), true, func(r raftstore.Reader) error {
+	check(s.ReadLocal(b.Context(), func(r raftstore.Reader) error {
 		book, err := state.Customers(r)
 		made = int(book.GetChanges())
 		return err
@@ -222,7 +226,7 @@ func openOrders(b *testing.B) *stored {
 	}
 	b.Logf("storing each of %d orders took %s", made-was, storing)
 	orders, customers := int64(0), 0
-	check(s.Read(b.Context(), true, func(r raftstore.Reader) error {
+	check(s.ReadLocal(b.Context(), func(r raftstore.Reader) error {
 		return errors.Join(
 			state.EachCustomer(r, func(uint32, *statepb.Customer) { customers++ }),
 			state.EachPlainSale(r, first.AddDate(0, 0, -1), begin.AddDate(0, 0, 1), func(*feedpb.Sale) error { orders++; return nil }),

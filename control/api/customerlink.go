@@ -52,13 +52,13 @@ func (s *service) ownLinks(ctx context.Context, domain, name string) (func(numbe
 	if err != nil {
 		return nil, err
 	}
-	view, err := s.checker(ctx, true)
+	view, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var l *link.Link
 	if key, wrong := parseLinkName(name); wrong == nil && string(key.Domain) == domain {
-		err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+		err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 			l, err = state.GetLink(r, key)
 			return err
 		})
@@ -102,7 +102,7 @@ func (s *service) createCustomerLinks(ctx context.Context, in *customerLinksInpu
 		return nil, err
 	}
 	out := &customerLinksOutput{}
-	return out, s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return out, s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		for _, id := range in.Body.Customers {
 			number, err := state.CustomerNumber(r, domain, id)
 			if err != nil {

@@ -82,7 +82,7 @@ type listDomainsOutput struct {
 func (s *service) domains(to *operations) {
 	register(to, operation("list-domains", http.MethodGet, "/v1/domains", "List the domains", "domains"),
 		func(ctx context.Context, _ *struct{}) (*listDomainsOutput, error) {
-			d, err := s.checker(ctx, false)
+			d, err := s.latestChecker(ctx)
 			if err != nil {
 				return nil, err
 			}
@@ -115,7 +115,7 @@ func (s *service) readDomain(ctx context.Context, text string) (link.Domain, *ca
 	if err != nil {
 		return "", nil, inPath(err)
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -180,7 +180,7 @@ func (s *service) putDomain(ctx context.Context, r *request, in *putDomainInput)
 	if err != nil {
 		return nil, err
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -122,7 +122,7 @@ func (s *service) files(ctx context.Context, domain string) (files []state.Domai
 	if err != nil {
 		return nil, err
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		files, err = state.DomainFiles(r, string(name))
 		return err
 	})

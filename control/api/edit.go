@@ -137,7 +137,7 @@ const maxIndexed = 200_000
 // indexed returns the keys of the links that match a query; nil if the search index does not know all of
 // them, or there are too many.
 func (s *service) indexed(ctx context.Context, query state.LinkQuery) (keys []link.Key, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		status, err := s.search.Update(r)
 		if err != nil || status != search.Ready {
 			return err
@@ -184,7 +184,7 @@ func (s *service) newEdit(ctx context.Context, r *request, id, summary string, d
 	if id == "" {
 		id = strings.ToLower(rand.Text())
 	}
-	checker, err := s.checker(ctx, false)
+	checker, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

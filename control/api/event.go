@@ -51,7 +51,7 @@ func (s *service) events(to *operations) {
 func (s *service) listEvents(ctx context.Context, in *listEventsInput) (*listEventsOutput, error) {
 	out := &listEventsOutput{}
 	grant := callerOf(ctx).grant
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		out.Body = eventPage{Events: []webhook.Payload{}, Last: in.After}
 		body := &out.Body
 		kept, err := state.KeepsEvents(r)

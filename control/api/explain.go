@@ -88,7 +88,7 @@ func (s *service) explain(ctx context.Context, in *explainInput) (*explainOutput
 	}
 	ctx, cancel := context.WithTimeout(ctx, explainTimeout)
 	defer cancel()
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		visit.NextVisit, err = state.NextVisit(r, key)
 		return err
 	})
@@ -121,7 +121,7 @@ func (s *service) checkExplained(ctx context.Context, asked link.Key, e *feed.Ex
 	if grant.See == nil {
 		return grant.Permit(string(found.Domain))
 	}
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		visible, _, err := state.Reaches(r, found, grant.Visible())
 		if err == nil && !visible {
 			return problem(http.StatusNotFound, "there is no link "+asked.String()+", or you do not have access to it")
@@ -132,7 +132,7 @@ func (s *service) checkExplained(ctx context.Context, asked link.Key, e *feed.Ex
 
 func (s *service) signExplain(ctx context.Context, in *explainHeaderInput) (*explainHeaderOutput, error) {
 	var secret []byte
-	err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		secret, err = state.Secret(r)
 		return err
 	})

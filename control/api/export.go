@@ -60,7 +60,7 @@ func (s *service) export(ctx context.Context, in *exportInput) (*huma.StreamResp
 	}
 	out := bulk.Export{Format: format, Query: query, Spreadsheet: in.Spreadsheet, PasswordHashes: in.Hashes, HideClicks: !callerOf(ctx).seesClicks()}
 	// Errors must be returned before the response begins.
-	if err := s.backend.Read(ctx, in.Stale != "", func(r raftstore.Reader) error {
+	if err := s.readAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err == nil && in.Sort == sortByClicks {
 			days := s.listedClicks(view)

@@ -121,7 +121,7 @@ func (s *service) filters(to *operations) {
 
 func (s *service) readFilter(ctx context.Context, name string) (body filterBody, err error) {
 	found := false
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		var f state.Filter
 		if f, found, err = state.GetFilter(r, name); err != nil || !found {
 			return err
@@ -148,7 +148,7 @@ func (s *service) readFilter(ctx context.Context, name string) (body filterBody,
 func (s *service) listFilters(ctx context.Context, _ *struct{}) (*listFiltersOutput, error) {
 	out := &listFiltersOutput{}
 	out.Body.Filters = []filterBody{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		chain, err := state.GetChain(r)
 		if err != nil {
 			return err

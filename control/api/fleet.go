@@ -180,7 +180,7 @@ func (s *service) forgetEdge(ctx context.Context, in *forgetEdgeInput) (*changeR
 // readLost returns the lost edges, as far as this node knows: the list must not wait for a leader.
 func (s *service) readLost(ctx context.Context) ([]lostEdge, error) {
 	lost := []lostEdge{}
-	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		known, err := state.KnownEdges(r)
 		for _, edge := range known {
 			if edge.GetLostSince() == 0 {
@@ -202,7 +202,7 @@ func (s *service) readFleet(ctx context.Context) (*fleetBody, <-chan struct{}, e
 	if err != nil {
 		return nil, nil, err
 	}
-	all, err := s.readCertificates(ctx, true)
+	all, err := s.readCertificates(ctx, s.backend.ReadLocal)
 	if err != nil {
 		return nil, nil, err
 	}

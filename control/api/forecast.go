@@ -192,7 +192,7 @@ func (r *running) platform(n uint8) string { return r.platforms[n] }
 // every visit.
 func (s *service) inForce(ctx context.Context, name string) (*running, error) {
 	out := &running{module: state.PassModule(), platforms: map[uint8]string{}}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		f, _, err := state.GetFilter(r, name)
 		if err != nil {
 			return err

@@ -51,7 +51,7 @@ func (s *service) putMembers(ctx context.Context, in *putMembersInput) (*output[
 		return nil, err
 	}
 	var secret []byte
-	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		secret, err = state.Secret(r)
 		return err
 	}); err != nil {

@@ -119,7 +119,7 @@ func (s *service) guests(to *operations) {
 // asGuest returns a context in which a link can be made on a domain that is open to guests, the first one if
 // name is empty.
 func (s *service) asGuest(ctx context.Context, name string) (context.Context, *catalog.Checker, error) {
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -147,7 +147,7 @@ func openDomains(v *catalog.View) []guestDomain {
 }
 
 func (s *service) listGuestDomains(ctx context.Context, _ *struct{}) (*listGuestDomainsOutput, error) {
-	d, err := s.checker(ctx, true)
+	d, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -204,7 +204,7 @@ func (s *service) createReport(ctx context.Context, in *createReportInput) (*str
 	if ctx, _, err = s.asGuest(ctx, string(key.Domain)); err != nil {
 		return nil, err
 	}
-	l, _, err := s.readLink(ctx, key, false)
+	l, _, err := s.readLink(ctx, key)
 	if err != nil {
 		return nil, err
 	}
@@ -218,7 +218,7 @@ func (s *service) listReports(ctx context.Context, _ *struct{}) (*listReportsOut
 	out := &listReportsOutput{}
 	out.Body.Reports = []reportBody{}
 	grant := callerOf(ctx).grant
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

@@ -51,7 +51,7 @@ func (s *service) getHistory(ctx context.Context, in *FilterPath) (*historyOutpu
 	if err != nil {
 		return nil, err
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		events, err := state.Events(r, in.Name)
 		for _, e := range slices.Backward(events) {
 			out.Body.Events = append(out.Body.Events, eventBody{

@@ -68,11 +68,11 @@ func (s *service) linkHistory(to *operations) {
 
 // readVersions returns the versions of a link that are kept, the current one first.
 func (s *service) readVersions(ctx context.Context, key link.Key) (versions []state.LinkVersion, d *catalog.Checker, err error) {
-	current, _, err := s.readLink(ctx, key, false)
+	current, _, err := s.readLink(ctx, key)
 	if err != nil {
 		return nil, nil, err
 	}
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

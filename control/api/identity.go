@@ -67,7 +67,7 @@ func (s *service) identities(to *operations) {
 func (s *service) listIdentities(ctx context.Context, _ *struct{}) (*listIdentitiesOutput, error) {
 	out := &listIdentitiesOutput{}
 	out.Body.Identities = []identityBody{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		nodes, err := state.Identities(r)
 		for _, node := range nodes {
 			out.Body.Identities = append(out.Body.Identities, showIdentity(node))

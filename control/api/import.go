@@ -140,7 +140,7 @@ func (s *service) runImport(ctx context.Context, in *importInput) (*bulk.Job, er
 	if err != nil {
 		return nil, err
 	}
-	checker, err := s.checker(ctx, false)
+	checker, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

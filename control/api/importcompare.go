@@ -76,7 +76,7 @@ func (s *service) oldService(ctx context.Context, text string, known *catalog.Vi
 		return nil, problem(http.StatusUnprocessableEntity, "compare "+strconv.Quote(text)+" must be an address like https://bit.ly, with a host name and no port")
 	}
 	_, ours := known.Domains[host]
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		certificate, err := state.GetCertificate(r, string(host))
 		ours = ours || certificate != nil && certificate.GetConsole()
 		return err

@@ -117,7 +117,7 @@ func (s *service) invitations(to *operations) {
 
 // actors returns the names of users and tokens by id.
 func (s *service) actors(ctx context.Context) (names map[string]string, err error) {
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err == nil {
 			names = view.Actors
@@ -209,11 +209,11 @@ func (s *service) invite(ctx context.Context, i *statepb.Invitation, f *Invitati
 			return err
 		}
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return err
 	}
-	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		if i.GetName() != "" {
 			other, err := state.FindUser(r, i.GetName())
 			if err == nil && other != nil {
@@ -243,7 +243,7 @@ func (s *service) listInvitations(ctx context.Context, _ *struct{}) (*listInvita
 	out := &listInvitationsOutput{}
 	out.Body.Invitations = []InvitationBody{}
 	grant, now := callerOf(ctx).grant, time.Now().UnixNano()
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		all, err := state.Invitations(r)
 		if err != nil {
 			return err
@@ -290,7 +290,7 @@ func (s *service) invitation(ctx context.Context, code string) (i *statepb.Invit
 	if err := auth.Check(code); err != nil || !auth.IsGenerated(code) {
 		return nil, fieldProblem(http.StatusUnprocessableEntity, "code", "", "is mistyped or incomplete; copy the whole link")
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		i, err = state.GetInvitation(r, auth.Hash(code), time.Now().UnixNano())
 		if err != nil || i == nil {
 			return err
@@ -317,7 +317,7 @@ func (s *service) readInvitation(ctx context.Context, in *readInvitationInput) (
 		return nil, err
 	}
 	body := showInvitation(i, names)
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		space, err := state.GetSpace(r, i.GetRole().GetSpace())
 		if space != nil {
 			body.Space = space.GetTitle()

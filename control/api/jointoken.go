@@ -97,7 +97,7 @@ func (s *service) createJoinToken(ctx context.Context, in *createJoinTokenInput)
 // newJoinToken returns a new token that pins the cluster's certificate authority.
 func (s *service) newJoinToken(ctx context.Context) (token identity.Token, err error) {
 	var stored *statepb.Authority
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		stored, err = state.Authority(r)
 		return err
 	})
@@ -126,7 +126,7 @@ func instant(nanoseconds int64) time.Time { return time.Unix(0, nanoseconds).UTC
 func (s *service) listJoinTokens(ctx context.Context, _ *struct{}) (*listJoinTokensOutput, error) {
 	out := &listJoinTokensOutput{}
 	out.Body.JoinTokens = []JoinTokenBody{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		tokens, err := state.JoinTokens(r)
 		for _, t := range tokens {
 			out.Body.JoinTokens = append(out.Body.JoinTokens, showJoinToken(t))

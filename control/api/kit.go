@@ -86,7 +86,7 @@ func languageOf(ctx context.Context) string {
 func (s *service) listKits(ctx context.Context, _ *struct{}) (*listKitsOutput, error) {
 	shipped, wrong := kit.Shipped()
 	uses, out := map[string]int{}, &listKitsOutput{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		used, err := state.KitUses(r)
 		for _, u := range used {
 			uses[u.GetKit()]++
@@ -109,7 +109,7 @@ func (s *service) packKit(ctx context.Context, in *packKitInput) (*output[packed
 		if err != nil {
 			return nil, fieldProblem(http.StatusUnprocessableEntity, "links", name, "is not a short link such as go.example.com/poster")
 		}
-		l, d, err := s.readLink(ctx, key, false)
+		l, d, err := s.readLink(ctx, key)
 		if err != nil {
 			return nil, err
 		}
@@ -127,7 +127,7 @@ func (s *service) packKit(ctx context.Context, in *packKitInput) (*output[packed
 	campaigns := []map[string]any{}
 	for _, name := range b.Campaigns {
 		var found *state.Campaign
-		err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+		err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 			found, err = state.GetCampaign(r, name)
 			return err
 		})
@@ -147,7 +147,7 @@ func (s *service) packKit(ctx context.Context, in *packKitInput) (*output[packed
 	}
 	k := &kit.Kit{Name: b.Name, Title: cmp.Or(b.Title, b.Name), About: b.About, Author: cmp.Or(b.Author, c.user.GetName()), Questions: b.Questions, Language: languageOf(ctx)}
 	file, err := k.Pack(links, campaigns, base, func(l *link.Link, name string) (picture []byte, err error) {
-		if err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+		if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 			picture, err = state.WeekPicture(r, l, name)
 			return err
 		}); err != nil {

@@ -78,7 +78,7 @@ func (s *service) useKit(ctx context.Context, in *kitUseInput) (*created[kitUseB
 		if err != nil || !in.Body.DryRun {
 			return operations, err
 		}
-		d, err := s.checker(ctx, true)
+		d, err := s.localChecker(ctx)
 		preview.Kit = *k
 		for i, out := range tried.GetOutcomes() {
 			if operations[i].GetCreateLink() != nil && err == nil {
@@ -134,7 +134,7 @@ func (s *service) planKit(ctx context.Context, in *kitUseInput, id string) (k *k
 	if err != nil {
 		return nil, nil, err
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -154,7 +154,7 @@ func (s *service) planKit(ctx context.Context, in *kitUseInput, id string) (k *k
 		}
 	}
 	var links, campaigns []map[string]any
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	if err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		for _, q := range k.Questions {
 			group := cmp.Or(strings.TrimSpace(in.Body.Answers[q.Name]), q.Default)
 			if q.Type != "group" || group == "" {
@@ -266,7 +266,7 @@ func withinKit(part string, answers map[string]string, err error) error {
 // kitUses returns the use with an id, or the latest ones if that is empty, with what the caller sees of them.
 func (s *service) kitUses(ctx context.Context, id string) (uses []kitUseBody, err error) {
 	uses = []kitUseBody{}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

@@ -68,7 +68,7 @@ func (s *service) listLadders(ctx context.Context, in *ladderInput) (*listLadder
 		people  uint64
 		members map[state.GroupMember]bool
 	}{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

@@ -125,7 +125,7 @@ func (s *service) createHere(ctx context.Context, r *request, fields *NewLink) (
 		}
 		r.catalog = nil
 	}
-	if d, err = s.checker(ctx, false); err != nil {
+	if d, err = s.latestChecker(ctx); err != nil {
 		return nil, nil, err
 	}
 	out, err = s.create(ctx, r, d, fields)
@@ -183,12 +183,12 @@ func (s *service) getLink(ctx context.Context, in *getLinkInput) (*linkOutput, e
 	if err != nil {
 		return nil, err
 	}
-	l, d, err := s.readLink(ctx, key, in.Stale != "")
+	l, d, err := s.readLinkWith(ctx, key, s.readAsAsked(in.Stale))
 	if err != nil {
 		return nil, err
 	}
 	body := showLink(d.View, l)
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		left, ok, err := state.VisitsLeft(r, l)
 		if ok && callerOf(ctx).seesClicks() {
 			body.VisitsLeft = &left
@@ -207,15 +207,20 @@ func (s *service) linkAt(ctx context.Context, p LinkPath) (*link.Link, *catalog.
 	if err != nil {
 		return nil, nil, err
 	}
-	return s.readLink(ctx, key, false)
+	return s.readLink(ctx, key)
 }
 
-func (s *service) readLink(ctx context.Context, key link.Key, stale bool) (l *link.Link, d *catalog.Checker, err error) {
+// readLink returns the latest state of a link, with a Checker for changes to it.
+func (s *service) readLink(ctx context.Context, key link.Key) (*link.Link, *catalog.Checker, error) {
+	return s.readLinkWith(ctx, key, s.backend.ReadLatest)
+}
+
+func (s *service) readLinkWith(ctx context.Context, key link.Key, read ReadFunc) (l *link.Link, d *catalog.Checker, err error) {
 	grant := callerOf(ctx).grant
 	if err := grant.Permit(string(key.Domain)); err != nil {
 		return nil, nil, err
 	}
-	err = s.backend.Read(ctx, stale, func(r raftstore.Reader) error {
+	err = read(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err
@@ -282,7 +287,7 @@ func (s *service) changeLink(
 	_ = json.Unmarshal(body, &sent) // only to name one: the body is valid
 	r.aliases = sent.Aliases
 	out, err := s.proposeUpdate(ctx, r, want, func() ([]*statepb.Operation, error) {
-		l, d, err := s.readLink(ctx, key, false)
+		l, d, err := s.readLink(ctx, key)
 		if err != nil {
 			return r.fenceEarlierAttempt(key, err)
 		}
@@ -306,7 +311,7 @@ func (s *service) linkChanged(ctx context.Context, r *request, key link.Key, out
 	if err := refusedLink(out, r.aliases); err != nil {
 		return nil, err
 	}
-	d, err := s.checker(ctx, true) // this node has applied the change
+	d, err := s.localChecker(ctx) // this node has applied the change
 	if err != nil {
 		return nil, err
 	}

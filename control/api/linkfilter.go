@@ -73,7 +73,7 @@ func (s *service) queryOf(ctx context.Context, f LinkFilter) (state.LinkQuery, e
 		}
 		return q, nil
 	}
-	return q, s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return q, s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		u, err := state.FindUser(r, f.Person)
 		if err != nil {
 			return err

@@ -78,8 +78,8 @@ func (s *service) listLinks(ctx context.Context, in *listLinksInput) (*listLinks
 	}
 	in.ExternalID = id
 	out := &listLinksOutput{}
-	read := func(stale bool, waiting []clicks.Waiting) error {
-		return s.backend.Read(ctx, stale, func(r raftstore.Reader) error {
+	list := func(read ReadFunc, waiting []clicks.Waiting) error {
+		return read(ctx, func(r raftstore.Reader) error {
 			view, err := s.catalog.Read(r)
 			if err != nil {
 				return err
@@ -101,12 +101,12 @@ func (s *service) listLinks(ctx context.Context, in *listLinksInput) (*listLinks
 	}
 	var waiting []clicks.Waiting
 	if in.Stale == "" && s.waiting.areOld(ctx) {
-		if err := read(true, nil); err != nil {
+		if err := list(s.backend.ReadLocal, nil); err != nil {
 			return nil, err
 		}
 		waiting = s.waiting.of(ctx, out.Body.subjects(), longWait)
 	}
-	if err := read(in.Stale != "", waiting); err != nil {
+	if err := list(s.readAsAsked(in.Stale), waiting); err != nil {
 		return nil, err
 	}
 	return out, nil

@@ -40,7 +40,7 @@ var termKinds = map[string]state.TermKind{
 func (s *service) listLinkValues(ctx context.Context, in *linkValuesInput) (*linkValuesOutput, error) {
 	out := &linkValuesOutput{}
 	out.Body.Values = []linkValue{}
-	return out, s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return out, s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		status, err := s.search.Update(r)
 		if err != nil || status == search.Missing {
 			out.Body.Preparing = err == nil

@@ -223,7 +223,7 @@ type builtList struct {
 func (s *service) listsOf(ctx context.Context, asks []abi.Ask) (list.Sets, error) {
 	kept, _ := s.builtLists.Load().(map[string]builtList)
 	sets, built := list.Sets{}, map[string]builtList{}
-	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		for _, ask := range asks {
 			l, err := state.GetBlocklist(r, state.ListName(ask.List))
 			if err != nil {
@@ -278,7 +278,7 @@ func (s *service) getList(ctx context.Context, in *NamePath) (*output[ListBody],
 
 // storedList returns a list as it is stored; nil: there is none.
 func (s *service) storedList(ctx context.Context, name string) (l *state.Blocklist, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		l, err = state.GetBlocklist(r, state.ListName(name))
 		return err
 	})
@@ -287,7 +287,7 @@ func (s *service) storedList(ctx context.Context, name string) (l *state.Blockli
 
 // readList calls read with a list that must exist, and the names of people.
 func (s *service) readList(ctx context.Context, name string, read func(r raftstore.Reader, l *state.Blocklist, names map[string]string) error) error {
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err

@@ -202,7 +202,7 @@ func (s *service) editList(ctx context.Context, in *patchListInput) (*output[sav
 
 func (s *service) deleteList(ctx context.Context, in *deleteInput) (*changeResult, error) {
 	var users map[string][]string
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		users, err = listUsers(r)
 		return err
 	}); err != nil {

@@ -93,7 +93,7 @@ func (s *service) closedItself(ctx context.Context, l *link.Link) (itself bool, 
 	if l.State != link.StateArchived || !isOver(l.Live) {
 		return false, nil
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		versions, err := state.LinkVersions(r, l.Key(), state.MaxVersions)
 		closed := l.Live
 		for _, v := range versions {
@@ -129,7 +129,7 @@ func (s *service) closeEmptied(ctx context.Context, l *link.Link, closedItself, 
 	case !over && closedItself && l.State == link.StateArchived:
 		l.State = link.StateActive
 	case over && gaveUp && l.State == link.StateActive:
-		return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+		return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 			leads, err := hasNext(r, l, time.Now())
 			if leads {
 				l.State = link.StateArchived
@@ -151,7 +151,7 @@ func (s *service) deleteSlot(ctx context.Context, in *deleteSlotInput) (*output[
 	if err != nil {
 		return nil, err
 	}
-	d, err := s.checker(ctx, true)
+	d, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -173,13 +173,13 @@ func (s *service) changeSlot(ctx context.Context, r *request, path SlotPath, mat
 	out, err := s.proposeUpdate(ctx, r, want, func() ([]*statepb.Operation, error) {
 		l, slot, d, err := s.findSlot(ctx, path)
 		if err != nil {
-			if _, _, gone := s.readLink(ctx, key, false); gone != nil {
+			if _, _, gone := s.readLink(ctx, key); gone != nil {
 				return r.fenceEarlierAttempt(key, err)
 			}
 			return nil, err // the link exists, and an earlier attempt is bound to its revision
 		}
 		left := uint64(0)
-		if err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+		if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 			_, left, err = state.SlotShown(r, l, slot, 0, s.now())
 			return err
 		}); err != nil {
@@ -207,7 +207,7 @@ func (s *service) slotChanged(ctx context.Context, slot uint32, changed *linkOut
 	if err != nil {
 		return nil, err
 	}
-	d, err := s.checker(ctx, true)
+	d, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

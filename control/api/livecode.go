@@ -105,7 +105,7 @@ func showsPage(l *link.Link, now time.Time) bool {
 }
 
 func (s *service) showLiveCode(ctx context.Context, v *catalog.View, l *link.Link) (body liveCodeBody, err error) {
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		body, err = liveCodeOf(callerOf(ctx), r, v, l)
 		return err
 	})
@@ -189,7 +189,7 @@ func (s *service) listLiveCodes(ctx context.Context, _ *struct{}) (*listLiveCode
 	out := &listLiveCodesOutput{}
 	out.Body.LiveCodes = []liveCodeBody{}
 	c := callerOf(ctx)
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err
@@ -215,7 +215,7 @@ func (s *service) listLiveCodes(ctx context.Context, _ *struct{}) (*listLiveCode
 
 // readLiveCode returns a link that is a live code.
 func (s *service) readLiveCode(ctx context.Context, key link.Key) (*link.Link, *catalog.Checker, error) {
-	l, d, err := s.readLink(ctx, key, false)
+	l, d, err := s.readLink(ctx, key)
 	if err == nil && l.Live == nil {
 		err = problem(http.StatusNotFound, key.String()+" is an ordinary link, not a live code; PATCH /v1/links with live turns it into a live code")
 	}

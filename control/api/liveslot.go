@@ -279,7 +279,7 @@ func (s *service) checkFresh(ctx context.Context, l *link.Link, url string, zone
 // otherGroup returns the name of a group with this code that belongs to another live code, as readCode shows it.
 func (s *service) otherGroup(ctx context.Context, l *link.Link, url string) (name *string, err error) {
 	grant := callerOf(ctx).grant
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		links, err := state.AllStaffLinks(r)
 		for _, other := range links {
 			if other.Live == nil || other.ID == l.ID || !showsPage(other, s.now()) {

@@ -83,7 +83,7 @@ func (s *service) mail(to *operations) {
 }
 
 func (s *service) getMail(ctx context.Context, _ *struct{}) (out *output[mailBody], err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		m, at, err := state.Mail(r)
 		out = answer(found(at), mailBody{MailFields{m.GetHost(), m.GetPort(), m.GetSecurity(), m.GetUser(), m.GetFrom()}, len(m.GetPassword()) > 0, at})
 		return err
@@ -135,7 +135,7 @@ func (s *service) putMail(ctx context.Context, in *putMailInput) (*output[mailBo
 
 // mailServer returns the server that mail is sent through, or a problem when there is none.
 func (s *service) mailServer(ctx context.Context) (m *statepb.Mail, err error) {
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		m, _, err = state.Mail(r)
 		return err
 	})
@@ -217,7 +217,7 @@ func (s *service) mailForgotten(ctx context.Context, name string, asked time.Tim
 	c, now := callerOf(ctx), time.Now()
 	var u *state.User
 	var recent bool
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if u, err = state.FindUser(r, name); err != nil || u == nil {
 			return err
 		}

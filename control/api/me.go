@@ -98,7 +98,7 @@ func (s *service) showMe(ctx context.Context, c caller) meBody {
 		}
 	}
 	slices.Sort(body.May)
-	_ = s.backend.Read(ctx, true, func(r raftstore.Reader) error { // without an answer, the menu has one entry less
+	_ = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error { // without an answer, the menu has one entry less
 		book, err := state.Customers(r)
 		if body.Served = book.GetLast() > 0; !body.Served && err == nil {
 			var some []state.Partner

@@ -295,8 +295,8 @@ func throttled(wait time.Duration) *refusal {
 // lookUpToken returns the token with a hash, nil for none, and its holder. It reads this node's own
 // state first, and a linearizable one only when that lacks the token, which may be new.
 func (s *service) lookUpToken(ctx context.Context, hash []byte, now time.Time) (found *statepb.Token, by *state.Holder, err error) {
-	for _, stale := range []bool{true, false} {
-		err = s.backend.Read(ctx, stale, func(reader raftstore.Reader) (err error) {
+	for _, read := range s.localThenLatest() {
+		err = read(ctx, func(reader raftstore.Reader) (err error) {
 			if found, err = state.GetToken(reader, hash); err == nil && found != nil {
 				by, err = state.HolderOf(reader, found, now.UnixNano())
 			}

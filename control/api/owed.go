@@ -56,7 +56,7 @@ type owedAs struct{ state, currency string }
 
 // readOwed reads all partners' orders, so that the first page after a restart does not have to wait for them.
 func (s *service) readOwed(ctx context.Context) {
-	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		_, err := s.owedForAll(ctx, r, func(string) bool { return true }, "")
 		return err
 	}); err != nil && ctx.Err() == nil {

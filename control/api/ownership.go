@@ -75,7 +75,7 @@ func (s *service) listOwnerships(ctx context.Context, in *listOwnershipsInput) (
 	}
 	out := &listOwnershipsOutput{}
 	things, count, last := map[string][]string{}, 0, string(behind)
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		return state.Ownerships(r, last, func(thing, owner string) bool {
 			if in.Owner != "" && in.Owner != owner || !reachesThing(callerOf(ctx).grant, thing) {
 				return true

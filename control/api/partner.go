@@ -115,7 +115,7 @@ func adoptPartner(ctx context.Context, r raftstore.Reader, name string) ([]*stat
 // checkPartnerPlace refuses to move a partner, or to put a new one into a space that is not the caller's. A request
 // without a space keeps the one that a partner has.
 func (s *service) checkPartnerPlace(ctx context.Context, name string, place auth.Place) error {
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err
@@ -160,7 +160,7 @@ func (s *service) putPartner(ctx context.Context, in *putInput[PartnerFields], e
 }
 
 func (s *service) deletePartner(ctx context.Context, in *deleteInput) (*changeResult, error) {
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	if err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		p, err := state.GetPartner(r, in.Name)
 		if p == nil || err != nil { // a repeated request gets its first answer
 			return err

@@ -219,7 +219,7 @@ func (s *service) createPasskeySession(ctx context.Context, in *passkeySessionIn
 	}
 	var found *state.User
 	use, err := keys.SignIn(in.Body.State, answered, func(id string) (*signin.Account, error) {
-		err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 			found, err = state.GetUser(r, id)
 			return err
 		})

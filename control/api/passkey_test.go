@@ -109,7 +109,7 @@ func TestPasskeys(t *testing.T) {
 	nobody.do("POST", "/v1/sessions/passkeys", used, site...).problem(401, "not accepted") // twice
 	// Another node, whose clock is two minutes behind, begins the next sign-in.
 	behind := signin.Passkeys{Now: func() time.Time { return time.Now().Add(-2 * time.Minute) }}
-	if err := n.state.Read(t.Context(), false, func(r raftstore.Reader) (err error) {
+	if err := n.state.ReadLatest(t.Context(), func(r raftstore.Reader) (err error) {
 		behind.Secret, err = state.LiveSecret(r)
 		return err
 	}); err != nil {

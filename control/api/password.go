@@ -21,7 +21,7 @@ func (s *service) checkPassword(ctx context.Context, name, password string) (*st
 	c, account := callerOf(ctx), people.Fold(name)
 	var u *state.User
 	known := false
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if u, err = state.FindUser(r, name); err != nil || u == nil || u.GetLeftAt() != 0 {
 			u = nil
 			return err

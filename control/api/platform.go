@@ -96,7 +96,7 @@ func (s *service) platforms(to *operations) {
 }
 
 func (s *service) readPlatforms(ctx context.Context) (platforms []state.Platform, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		platforms, err = state.Platforms(r)
 		return err
 	})

@@ -70,7 +70,7 @@ func (s *service) fillKind(ctx context.Context, live *link.Live, given []byte) e
 	if err := json.Unmarshal(given, &explicit); err != nil {
 		return err
 	}
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		all, err := presetsOf(r)
 		at := slices.IndexFunc(all, func(p presetBody) bool { return p.Name == strings.TrimSpace(live.Kind) })
 		if err != nil || at < 0 {

@@ -142,7 +142,7 @@ func (s *service) isForAll(canary *statepb.Trial) bool {
 // toPromote returns the version that would be promoted, nil when there is none. Number 0 is the canary,
 // else the staged one.
 func (s *service) toPromote(ctx context.Context, name string, number uint32) (p *pushed, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		f, ok, err := state.GetFilter(r, name)
 		if err != nil || !ok {
 			return err

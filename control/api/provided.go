@@ -30,7 +30,7 @@ func (s *service) letIn(ctx context.Context, p *state.Provider, who *signin.Pers
 	for try := 0; ; try++ {
 		var u *state.User
 		var change *statepb.PutUser
-		err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 			if u, err = findProvided(r, p, who, account, title); err != nil {
 				return err
 			}

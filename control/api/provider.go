@@ -143,11 +143,11 @@ func (s *service) putProvider(ctx context.Context, in *putInput[putProviderInput
 	if err := s.checkProvider(f, p); err != nil {
 		return nil, err
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	if err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		for _, g := range f.Roles {
 			roles, err := s.roles(d, r, "", []RoleFields{g.RoleFields})
 			if err != nil {

@@ -204,7 +204,7 @@ func (s *service) unchanged(ctx context.Context, name string, expected *feedpb.R
 		return nil
 	}
 	var f state.Filter
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		f, _, err = state.GetFilter(r, name)
 		return err
 	})
@@ -246,7 +246,7 @@ func (s *service) upload(ctx context.Context, whole []byte) ([]byte, error) {
 func (s *service) place(ctx context.Context, name string, manifest []byte, placing *statepb.Placing) error {
 	var chain state.Chain
 	var f state.Filter
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if chain, err = state.GetChain(r); err != nil {
 			return err
 		}

@@ -238,7 +238,7 @@ func (s *service) decodeQR(ctx context.Context, in *decodeQRInput) (*decodeQROut
 	if err != nil {
 		return nil, qrProblem("body", err)
 	}
-	d, err := s.checker(ctx, true)
+	d, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

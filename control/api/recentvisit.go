@@ -78,7 +78,7 @@ func (s *service) listRecentVisits(ctx context.Context, in *recentVisitsInput) (
 	// Select links as for click counts: one link under all of its slugs, or the domains that the
 	// caller may see.
 	var subjects [][]byte
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		asked, err := s.question(r, viewerOf(ctx), ClickFilter{Domain: in.Domain, Slug: in.Slug, Days: 1})
 		if err != nil {
 			return err

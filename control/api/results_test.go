@@ -27,7 +27,7 @@ import (
 func (n *node) clickID(slug string, ago time.Duration, values map[clicks.Dimension]string) string {
 	n.t.Helper()
 	var key []byte
-	if err := n.state.Read(n.t.Context(), false, func(r raftstore.Reader) error {
+	if err := n.state.ReadLatest(n.t.Context(), func(r raftstore.Reader) error {
 		secret, err := state.Secret(r)
 		if err == nil {
 			key, err = feed.DeriveKey(secret, feed.PurposeClick)

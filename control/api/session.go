@@ -209,7 +209,7 @@ func (s *service) open(ctx context.Context, life time.Duration, kind *statepb.Se
 // sessionsAreTokens reports whether sessions are still stored among the tokens, for nodes of an older
 // version.
 func (s *service) sessionsAreTokens(ctx context.Context) (are bool, err error) {
-	err = s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		are = version < state.PeopleVersion
 		return err

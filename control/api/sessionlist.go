@@ -39,7 +39,7 @@ const maxListed = 1000
 func (s *service) visibleSessions(ctx context.Context) (seen []openSession, err error) {
 	c, now := callerOf(ctx), time.Now().UnixNano()
 	all := c.grant.Has(auth.Admin)
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		add := func(t *statepb.Token) error {
 			if state.Expired(t, now) || t.GetSession() == nil || !all && state.SessionOwner(t) != c.owner() {
 				return nil

@@ -188,7 +188,7 @@ func (s *service) findShares(r raftstore.Reader, see func(*state.Share) bool) ([
 }
 
 func (s *service) share(ctx context.Context, name string) (share *judgedShare, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		share, err = s.findShare(r, name)
 		return err
 	})
@@ -306,7 +306,7 @@ func (s *service) createShare(ctx context.Context, in *createShareInput) (*outpu
 	state.LimitShare(share, grant)
 	var asked *clicksAsked
 	publisher := viewer{grant: auth.Viewing(grant.Changeable())} // publishing is for those who may change links
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		asked, err = s.question(publisher.sees(r), publisher, filterOf(share))
 		return err
 	})
@@ -408,7 +408,7 @@ func (s *service) sharedResults(ctx context.Context, share *judgedShare) (*share
 	if share.GetUntil() != 0 {
 		out.Until = new(time.Unix(share.GetUntil(), 0).UTC())
 	}
-	view, err := s.checker(ctx, true)
+	view, err := s.localChecker(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -60,7 +60,7 @@ func (s *service) signOnTo(w http.ResponseWriter, r *http.Request, secret []byte
 	ctx := r.Context()
 	c := callerOf(ctx)
 	var p *state.Provider
-	if err := s.backend.Read(ctx, false, func(reader raftstore.Reader) (err error) {
+	if err := s.backend.ReadLatest(ctx, func(reader raftstore.Reader) (err error) {
 		p, err = state.GetProvider(reader, r.PathValue("provider"))
 		return err
 	}); err != nil {
@@ -207,7 +207,7 @@ func (s *service) signInWays(ctx context.Context, in *signInWaysInput) (*signInW
 		out.Body.Problem = toReader(ctx, strings.ToValidUTF8(string(text), ""))
 		out.SetCookie = []http.Cookie{c.notice().with("", -time.Second)}
 	}
-	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		m, _, err := state.Mail(r)
 		if err != nil {
 			return err
@@ -261,7 +261,7 @@ func (s *service) checkOwnAddress(ctx context.Context, text string, known ...str
 	if err != nil || address == "" || slices.Contains(known, address) || callerOf(ctx).grant.Has(auth.Admin) {
 		return err
 	}
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		all, err := state.Providers(r)
 		if err == nil && len(all) > 0 {
 			err = fieldProblem(http.StatusForbidden, "address", address, "can only be set by an owner, because single sign-on recognizes people by it")
@@ -272,7 +272,7 @@ func (s *service) checkOwnAddress(ctx context.Context, text string, known ...str
 
 // onlyProvided refuses to sign somebody in with a password or a passkey where only providers do that.
 func (s *service) onlyProvided(ctx context.Context) error {
-	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		p, err := state.OnlyProvider(r)
 		if p != nil {
 			return problem(http.StatusForbidden, "everybody signs in through "+cmp.Or(p.GetTitle(), p.GetName())+" here; if that fails, sign in with the admin token")

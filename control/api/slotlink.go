@@ -34,7 +34,7 @@ func (s *service) signSlot(ctx context.Context, in *SlotPath) (*signSlotOutput, 
 func (s *service) nameAuthor(ctx context.Context, pass *auth.SlotPass) error {
 	c := callerOf(ctx)
 	pass.By = c.user.GetId()
-	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		placed, err := state.HasPlaces(r)
 		if token := c.holder.Token; placed && token != nil {
 			pass.By, pass.Token, pass.Text = c.id, token.GetId(), auth.ID(token.GetHash())
@@ -58,13 +58,13 @@ func (s *service) liveSecret(ctx context.Context) (secret []byte, err error) {
 		secret, err = state.LiveSecret(r)
 		return err
 	}
-	if err := s.backend.Read(ctx, false, read); err != nil || secret != nil {
+	if err := s.backend.ReadLatest(ctx, read); err != nil || secret != nil {
 		return secret, err
 	}
 	if err := s.putLiveSecret(ctx, nil); err != nil {
 		return nil, err
 	}
-	err = s.backend.Read(ctx, false, read)
+	err = s.backend.ReadLatest(ctx, read)
 	return secret, err
 }
 
@@ -76,8 +76,8 @@ func (s *service) putLiveSecret(ctx context.Context, old []byte) error {
 // identifySlot sets the caller of a request with a signed link.
 func (s *service) identifySlot(ctx context.Context, text string, c *caller) *refusal {
 	var secret []byte
-	for _, stale := range []bool{true, false} {
-		if err := s.backend.Read(ctx, stale, func(r raftstore.Reader) (err error) {
+	for _, read := range s.localThenLatest() {
+		if err := read(ctx, func(r raftstore.Reader) (err error) {
 			secret, err = state.LiveSecret(r)
 			return err
 		}); err != nil {
@@ -119,9 +119,9 @@ func (s *service) staffMandateHolds(ctx context.Context, pass *auth.SlotPass) (h
 		holds, err = state.NewMandates(r, s.now()).Holds(state.StaffMandate(pass, code))
 		return err
 	}
-	err = s.backend.Read(ctx, true, judge)
+	err = s.backend.ReadLocal(ctx, judge)
 	if err == nil && !holds {
-		err = s.backend.Read(ctx, false, judge)
+		err = s.backend.ReadLatest(ctx, judge)
 	}
 	return holds, err
 }

@@ -170,7 +170,7 @@ func (s *service) partnerOfPage(r raftstore.Reader, name, secret string) (*state
 
 // ledger returns that of a partner whom the caller may see, as it is at a time.
 func (s *service) ledger(ctx context.Context, name string, now time.Time) (a *ledger, err error) {
-	return a, s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return a, s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		p, err := partnerFor(ctx, r, name)
 		if err != nil {
 			return err
@@ -185,7 +185,7 @@ func (s *service) ledger(ctx context.Context, name string, now time.Time) (a *le
 
 func (s *service) listCommissions(ctx context.Context, in *Month) (*commissionsOutput, error) {
 	out := &commissionsOutput{}
-	return out, s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	return out, s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		out.Body.Partners, err = s.owedForAll(ctx, r, callerOf(ctx).grant.OfEditedDomains().Reaches, in.Month)
 		return err
 	})
@@ -196,7 +196,7 @@ func (s *service) statement(ctx context.Context, name, secret, month string) (*s
 	var view *catalog.View
 	var first, now time.Time
 	var body statementBody
-	if err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if secret == "" {
 			p, err = partnerFor(ctx, r, name)
 		} else {

@@ -210,7 +210,7 @@ func (s *service) askClicks(ctx context.Context, who viewer, f ClickFilter, answ
 // askAnything is askClicks without adding the links of a tag to the question.
 func (s *service) askAnything(ctx context.Context, who viewer, f ClickFilter, answer func(raftstore.Reader, *clicksAsked) error) error {
 	waiting := s.waitingFor(ctx, who, f)
-	return s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	return s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		r = who.sees(r)
 		asked, err := s.question(r, who, f)
 		if err != nil {

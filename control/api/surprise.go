@@ -70,7 +70,7 @@ func (s *service) tryKnown(ctx context.Context, name string, p *pushed, forecast
 // since.
 func (s *service) haltedFor(ctx context.Context, name string, module []byte) (reason string, err error) {
 	hash := sha256.Sum256(module)
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		versions, err := state.Versions(r, name)
 		if err != nil {
 			return err

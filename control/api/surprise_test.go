@@ -112,7 +112,7 @@ func TestPromoteHaltedCanary(t *testing.T) {
 	n := open(t)
 	n.push("x?promote=canary", ruleSet("x", "wechat")).want(201)
 	var started *feedpb.Revision
-	if err := n.state.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := n.state.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		f, _, err := state.GetFilter(r, "x")
 		started = f.GetCanary().GetStarted()
 		return err

@@ -199,7 +199,7 @@ func (s *service) createToken(ctx context.Context, in *createTokenInput) (*creat
 	if in.IdempotencyKey != "" {
 		return nil, errShownOnce
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -243,7 +243,7 @@ func (s *service) createToken(ctx context.Context, in *createTokenInput) (*creat
 func (s *service) putToken(ctx context.Context, made *statepb.Token) (ops []*statepb.Operation, err error) {
 	put := &statepb.Operation{Operation: &statepb.Operation_PutToken{PutToken: &statepb.PutToken{Token: made}}}
 	var old *statepb.Token
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		old, err = state.FindToken(r, made.GetId())
 		return err
 	})
@@ -264,7 +264,7 @@ func (s *service) listTokens(ctx context.Context, _ *struct{}) (*listTokensOutpu
 	if err != nil {
 		return nil, err
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		tokens, err := state.Tokens(r)
 		for _, t := range tokens {
 			if t.GetSession() == nil && mayManage(ctx, t) {
@@ -286,7 +286,7 @@ func mayManage(ctx context.Context, t *statepb.Token) bool {
 }
 
 func (s *service) readToken(ctx context.Context, id string) (token *statepb.Token, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		token, err = state.FindToken(r, id)
 		return err
 	})

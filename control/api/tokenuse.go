@@ -52,7 +52,7 @@ func (g guarded) ProposeOn(ctx context.Context, catalog []byte, command *statepb
 // for.
 func (g guarded) dryRun(ctx context.Context, command *statepb.Command) (result *statepb.Result, err error) {
 	command.Time = time.Now().UnixNano()
-	err = g.Backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = g.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		if err == nil && state.RequiredVersion(command) > version {
 			return fmt.Errorf("%w: run `suodi cluster finalize` first", cluster.ErrNotFinalized)
@@ -76,16 +76,48 @@ func (g guarded) dryRun(ctx context.Context, command *statepb.Command) (result *
 	return result, errDryRun
 }
 
-func (g guarded) Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error {
+// ReadLatest implements Backend.
+func (g guarded) ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error {
+	return g.Backend.ReadLatest(ctx, asCaller(ctx, read))
+}
+
+// ReadLocal implements Backend.
+func (g guarded) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return g.Backend.ReadLocal(ctx, asCaller(ctx, read))
+}
+
+// asCaller returns read for a request's caller: it fails if their token is not valid in the view, and leaves out the
+// links that they may not see.
+func asCaller(ctx context.Context, read func(raftstore.Reader) error) func(raftstore.Reader) error {
 	c := callerOf(ctx)
-	return g.Backend.Read(ctx, stale, func(r raftstore.Reader) error {
+	return func(r raftstore.Reader) error {
 		if c.hash != nil {
-			if valid, err := isValid(r, c.hash); err != nil || !valid {
-				return cmp.Or(err, errRevoked)
+			valid, err := isValid(r, c.hash)
+			if err != nil {
+				return err
+			}
+			if !valid {
+				return errRevoked
 			}
 		}
 		return read(state.Seen(r, c.grant.See))
-	})
+	}
+}
+
+// ReadFunc is a way to read the state: ReadLatest or ReadLocal.
+type ReadFunc func(ctx context.Context, read func(raftstore.Reader) error) error
+
+// readAsAsked returns the way to read that a request's parameter stale asks for.
+func (s *service) readAsAsked(stale string) ReadFunc {
+	if stale != "" {
+		return s.backend.ReadLocal
+	}
+	return s.backend.ReadLatest
+}
+
+// localThenLatest returns the ways to read something that is nearly always there already, but may be new.
+func (s *service) localThenLatest() []ReadFunc {
+	return []ReadFunc{s.backend.ReadLocal, s.backend.ReadLatest}
 }
 
 // isValid reports whether the token with a hash is valid, and the user or token that it depends on.
@@ -184,7 +216,7 @@ func (s *service) endRevoked(ctx context.Context) error {
 	if len(flights) == 0 {
 		return nil
 	}
-	return s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	return s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		for hash, of := range flights {
 			valid, err := isValid(r, []byte(hash))
 			if err != nil {
@@ -310,7 +342,7 @@ func (a *API) Run(ctx context.Context) {
 	defer indexing.Wait()
 	indexing.Go(func() {
 		a.service.search.Run(ctx, func(ctx context.Context, read func(raftstore.Reader) error) error {
-			return a.service.backend.Read(ctx, true, read)
+			return a.service.backend.ReadLocal(ctx, read)
 		}, a.service.logger)
 	})
 	indexing.Go(func() { a.service.sendLetters(ctx) })

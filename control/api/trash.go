@@ -112,7 +112,7 @@ func (s *service) trash(to *operations) {
 // noLink returns the problem for a missing link, which says whether it was deleted.
 func (s *service) noLink(ctx context.Context, key link.Key) error {
 	var trashed *state.Trashed
-	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		trashed, err = state.GetTrashed(r, key)
 		return err
 	}); err != nil {
@@ -138,7 +138,7 @@ func (s *service) listTrash(ctx context.Context, in *listTrashInput) (*listTrash
 	}
 	out := &listTrashOutput{}
 	out.Body.Links = []trashedBody{}
-	err = s.backend.Read(ctx, in.Stale != "", func(r raftstore.Reader) error {
+	err = s.readAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
 		show, err := s.trashed(r)
 		if err != nil {
 			return err
@@ -167,7 +167,7 @@ func (s *service) getTrashed(ctx context.Context, in *getTrashedInput) (*output[
 	}
 	var l *state.Trashed
 	var body trashedBody
-	err = s.backend.Read(ctx, in.Stale != "", func(r raftstore.Reader) error {
+	err = s.readAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
 		show, err := s.trashed(r)
 		if err != nil {
 			return err
@@ -215,7 +215,7 @@ func (s *service) restoreLink(ctx context.Context, in *restoreLinkInput) (*linkO
 	if err != nil {
 		return nil, err
 	}
-	d, err := s.checker(ctx, true) // this node has applied the change
+	d, err := s.localChecker(ctx) // this node has applied the change
 	if err != nil {
 		return nil, err
 	}
@@ -231,7 +231,7 @@ func (s *service) purgeLink(ctx context.Context, in *purgeLinkInput) (*changeRes
 	r := newRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/trash/link", key.String(), in.IfMatch, strconv.FormatBool(in.Release))
 	result, err := s.propose(ctx, r, 0, func() ([]*statepb.Operation, error) {
 		var stored *state.Trashed
-		err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 			stored, err = state.GetTrashed(r, key)
 			return err
 		})
@@ -287,7 +287,7 @@ func (s *service) purgeTrash(ctx context.Context, in *purgeTrashInput) (*purgeTr
 	out := &purgeTrashOutput{}
 	out.Body.DryRun = in.DryRun
 	if in.DryRun {
-		err := s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 			out.Body.Purged, err = state.CountTrash(r, before, domains)
 			return err
 		})
@@ -318,7 +318,7 @@ func (s *service) purgeTrash(ctx context.Context, in *purgeTrashInput) (*purgeTr
 
 func (s *service) getTrashRetention(ctx context.Context, _ *struct{}) (*trashRetentionOutput, error) {
 	out := &trashRetentionOutput{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		days, err := state.TrashKept(r)
 		out.Body.Days = int(days)
 		return err

@@ -144,7 +144,7 @@ func (s *service) findUser(ctx context.Context, text string) (*state.User, error
 // lookUpUser is findUser that returns nil when there is none. It refuses an address that may be a colleague's:
 // whoever uses it gives that colleague something.
 func (s *service) lookUpUser(ctx context.Context, text string) (u *state.User, err error) {
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if u, err = state.FindUser(r, text); err == nil && u != nil && strings.Contains(text, "@") {
 			err = confirmed(r, u, http.StatusConflict)
 		}
@@ -174,7 +174,7 @@ func (s *service) listUsers(ctx context.Context, in *listUsersInput) (*listUsers
 	if err != nil {
 		return nil, err
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		last := ""
 		return state.UsersFrom(r, string(after), in.Left, part != "" || in.Space != "", func(key string, u *state.User) bool {
 			// The key of those who are here is their name, folded already.
@@ -256,11 +256,11 @@ func (s *service) patchUser(ctx context.Context, u *statepb.User, patch *UserPat
 	if patch.Roles == nil {
 		return patch.set(u, grant.Has(auth.Admin))
 	}
-	d, err := s.checker(ctx, false)
+	d, err := s.latestChecker(ctx)
 	if err != nil {
 		return err
 	}
-	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		u.Roles, err = s.roles(d, r, "roles", *patch.Roles)
 		return err
 	}); err != nil {
@@ -277,7 +277,7 @@ func (s *service) patchUser(ctx context.Context, u *statepb.User, patch *UserPat
 	if err := managed(grant, before, u.GetRoles()); err != nil {
 		return err
 	}
-	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) error { return d.CheckNewRoles(r, before, u.GetRoles()) }); err != nil {
+	if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error { return d.CheckNewRoles(r, before, u.GetRoles()) }); err != nil {
 		return err
 	}
 	return patch.set(u, grant.Has(auth.Admin))

@@ -68,7 +68,7 @@ func (s *service) versions(to *operations) {
 func (s *service) listVersions(ctx context.Context, in *FilterPath) (*listVersionsOutput, error) {
 	out := &listVersionsOutput{}
 	out.Body.Versions = []versionBody{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		versions, err := state.Versions(r, in.Name)
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func (v *version) text() ([]byte, error) {
 
 func (s *service) readVersion(ctx context.Context, name string, number int) (*version, error) {
 	v := &version{}
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		versions, err := state.Versions(r, name)
 		for _, other := range versions {
 			if int(other.GetNumber()) == number {

@@ -106,7 +106,7 @@ func (s *service) waitingFor(ctx context.Context, who viewer, f ClickFilter) []c
 		return nil
 	}
 	var subjects []clicks.Subject
-	err := s.backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		r = who.sees(r)
 		asked, err := s.question(r, who, f)
 		if err != nil {

@@ -78,7 +78,7 @@ func (s *service) getWeekPicture(ctx context.Context, in *weekPictureInput) (*we
 		return nil, err
 	}
 	out := &weekPictureOutput{ContentType: "image/jpeg"}
-	if err := s.backend.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	if err := s.backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		out.Body, err = state.WeekPicture(r, l, in.Picture)
 		return err
 	}); err != nil {

@@ -65,7 +65,7 @@ func (s *service) weeksFor(ctx context.Context) ([]weekBody, error) {
 	weeks := []weekBody{}
 	grant, now := callerOf(ctx).grant, time.Now()
 	sees := func(l *link.Link) bool { return grant.See.Has(string(l.Domain), l.Space, l.CreatedBy) }
-	err := s.backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err := s.backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.catalog.Read(r)
 		if err != nil {
 			return err
@@ -150,7 +150,7 @@ func (s *service) postedLinkAt(ctx context.Context, path LinkPath) (*link.Link, 
 	if !posted {
 		return nil, nil, unseen
 	}
-	err = s.backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		l, err = state.GetLink(state.Seen(r, nil), key)
 		return err
 	})
@@ -160,7 +160,7 @@ func (s *service) postedLinkAt(ctx context.Context, path LinkPath) (*link.Link, 
 	if l == nil {
 		return nil, nil, unseen
 	}
-	checker, err = s.checker(ctx, true)
+	checker, err = s.localChecker(ctx)
 	return l, checker, err
 }
 

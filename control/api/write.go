@@ -220,7 +220,7 @@ func (s *service) cachedResult(ctx context.Context, r *request, id *statepb.Idem
 	if id == nil {
 		return nil, nil // without a key nothing is cached
 	}
-	err = s.backend.Read(ctx, false, func(from raftstore.Reader) (err error) {
+	err = s.backend.ReadLatest(ctx, func(from raftstore.Reader) (err error) {
 		result, err = state.CachedResult(from, id, time.Now().UnixNano())
 		if err == nil && result != nil && len(result.GetOutcomes()) == 0 {
 			result, err = state.CachedResult(from, &statepb.Idempotency{Key: id.GetKey(), Request: r.raw[:]}, time.Now().UnixNano())

@@ -64,14 +64,17 @@ func (n *Node) checkFormed(command *statepb.Command) error {
 	return fmt.Errorf("%w: %d of %d voters have joined", ErrForming, voters, wanted.GetVoters())
 }
 
-// Read calls read with a view of the state. The view contains everything committed before the
-// call or, with stale, whatever this node has applied.
-func (n *Node) Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error {
-	if !stale {
-		if err := n.ReadIndex(ctx); err != nil {
-			return err
-		}
+// ReadLatest calls read with a view of the state that has everything committed before the call. The leader confirms
+// that with a majority.
+func (n *Node) ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error {
+	if err := n.ReadIndex(ctx); err != nil {
+		return err
 	}
+	return n.ReadLocal(ctx, read)
+}
+
+// ReadLocal calls read with a view of whatever this node has applied, which may lag behind. It asks no other node.
+func (n *Node) ReadLocal(_ context.Context, read func(raftstore.Reader) error) error {
 	return n.View(func(v *raftstore.View) error { return read(v) })
 }
 

@@ -29,7 +29,7 @@ func proposeDue(ctx context.Context, node *cluster.Node, due func(r raftstore.Re
 	}
 	var op *statepb.Operation
 	ask := func(now time.Time) error {
-		return node.Read(ctx, true, func(r raftstore.Reader) (err error) {
+		return node.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 			op, err = due(r, now)
 			return err
 		})

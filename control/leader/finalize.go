@@ -40,7 +40,7 @@ func (f *finalizer) finalizeWhenDue(ctx context.Context, members []cluster.Membe
 	common, due := cluster.CommonVersion(members), cluster.FinalizesAt(members)
 	if common <= version || f.node.Now().Before(due) {
 		waiting := false
-		if err := f.node.Read(ctx, true, func(r raftstore.Reader) (err error) {
+		if err := f.node.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 			waiting, err = state.LabelsWait(r)
 			return err
 		}); err != nil || !waiting {

@@ -70,7 +70,7 @@ func (k *fleetKeeper) check(ctx context.Context) error {
 		return nil
 	}
 	var known []*statepb.KnownEdge
-	err := k.node.Read(ctx, true, func(r raftstore.Reader) error {
+	err := k.node.ReadLocal(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		if err != nil || version < state.LostEdgesVersion {
 			return raftstore.ErrNotLeader // nothing can be recorded yet

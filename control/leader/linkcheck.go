@@ -75,7 +75,7 @@ func (l checkedLinks) read(ctx context.Context, each func(raftstore.Reader, func
 	if !l.node.Leads() {
 		return nil, nil // the leader checks
 	}
-	err = l.node.Read(ctx, true, func(r raftstore.Reader) error {
+	err = l.node.ReadLocal(ctx, func(r raftstore.Reader) error {
 		return each(r, func(one state.Checked) bool {
 			links = append(links, one)
 			return true

@@ -29,7 +29,7 @@ func TestEachVisited(t *testing.T) {
 		Sums: [][]byte{sum.Append(nil)}, Spools: []*statepb.ClickProgress{{Spool: spool[:], From: &feedpb.ClickPosition{}, To: &feedpb.ClickPosition{From: 1}}},
 	}}})
 	found := ""
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		return leader.EachVisited(t.Context(), r, now, func(one state.Checked) bool {
 			found += string(one.Key) + one.URLs[0]
 			return true

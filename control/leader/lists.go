@@ -66,7 +66,7 @@ func (f *listFetcher) fetchDue(ctx context.Context) error {
 		return nil
 	}
 	var lists []state.Blocklist
-	err := f.node.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err := f.node.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		lists, err = state.Lists(r)
 		return err
 	})
@@ -106,7 +106,7 @@ func (f *listFetcher) update(ctx context.Context, l state.Blocklist) (found bool
 		return false, nil
 	}
 	var same bool
-	if err := f.node.Read(ctx, true, func(r raftstore.Reader) error {
+	if err := f.node.ReadLocal(ctx, func(r raftstore.Reader) error {
 		stored, err := state.GetWholeBlocklist(r, l.GetName())
 		same = stored == nil || stored.Digest == entries.Digest() // or deleted meanwhile
 		return err

@@ -34,9 +34,9 @@ func slotLinks(node *cluster.Node, console string) func(ctx context.Context, dom
 			}
 			return err
 		}
-		if err := node.Read(ctx, true, read); err == nil && secret == nil {
+		if err := node.ReadLocal(ctx, read); err == nil && secret == nil {
 			if _, err := node.Propose(ctx, &statepb.Command{Actor: "system", Operations: []*statepb.Operation{state.NewLiveSecret(nil)}}); err == nil {
-				_ = node.Read(ctx, true, read) // without a secret the link leads to the list of groups
+				_ = node.ReadLocal(ctx, read) // without a secret the link leads to the list of groups
 			}
 		}
 		if secret == nil || code == nil {

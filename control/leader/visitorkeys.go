@@ -55,7 +55,7 @@ func (v *visitorKeys) renew(ctx context.Context) error {
 	}
 	var old feed.VisitorKeys
 	var confirmed time.Time
-	if err := v.node.Read(ctx, true, func(r raftstore.Reader) error {
+	if err := v.node.ReadLocal(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		if err == nil && version < state.ClicksVersion {
 			return errNoRenewal

@@ -23,7 +23,7 @@ func (o webhookStore) Outboxes(ctx context.Context) (all []webhook.Outbox, err e
 	if !o.node.Leads() {
 		return nil, nil // the leader delivers
 	}
-	err = o.node.Read(ctx, true, func(r raftstore.Reader) error {
+	err = o.node.ReadLocal(ctx, func(r raftstore.Reader) error {
 		logged, err := state.KeepsEvents(r)
 		if err != nil {
 			return err
@@ -50,7 +50,7 @@ func (o webhookStore) Outboxes(ctx context.Context) (all []webhook.Outbox, err e
 
 // Events implements webhook.Store.
 func (o webhookStore) Events(ctx context.Context, w *statepb.Webhook, after uint64, most int) (events []webhook.Waiting, err error) {
-	err = o.node.Read(ctx, true, func(r raftstore.Reader) error {
+	err = o.node.ReadLocal(ctx, func(r raftstore.Reader) error {
 		now, err := state.GetWebhook(r, w.GetName())
 		if err != nil || now == nil || now.GetCreatedAt() != w.GetCreatedAt() || now.GetUpdatedAt() != w.GetUpdatedAt() {
 			return err // it was deleted, or changed: events from then on are for the new settings, such as a pause
@@ -71,7 +71,7 @@ func (o webhookStore) Events(ctx context.Context, w *statepb.Webhook, after uint
 // Note implements webhook.Store.
 func (o webhookStore) Note(ctx context.Context, w *statepb.Webhook, notes webhook.Notes) error {
 	logged := false
-	if err := o.node.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	if err := o.node.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		logged, err = state.KeepsEvents(r)
 		return err
 	}); err != nil {
@@ -107,7 +107,7 @@ func (o webhookStore) Expire(ctx context.Context) error {
 		return nil
 	}
 	var next int64
-	if err := o.node.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	if err := o.node.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		next, err = state.NextExpiry(r)
 		return err
 	}); err != nil || next == 0 || o.node.Now().Unix() < next {

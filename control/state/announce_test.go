@@ -19,7 +19,7 @@ func TestAnnounce(t *testing.T) {
 		}}})
 	}
 	var told []*statepb.Event
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		return state.EventsAfter(r, "", func(e *statepb.Event) bool { told = append(told, e); return true })
 	}); err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ func TestLinksByIDMatch(t *testing.T) {
 	t.Parallel()
 	c := statetest.New(t)
 	c.AddLink("a", "https://example.org/")
-	if err := c.Read(t.Context(), true, func(r raftstore.Reader) error {
+	if err := c.ReadLocal(t.Context(), func(r raftstore.Reader) error {
 		all, _, err := state.ListLinks(r, state.LinkQuery{Limit: 1})
 		if err != nil {
 			return err

@@ -57,7 +57,7 @@ func TestSales(t *testing.T) {
 		}
 	}
 	got := map[string]*feedpb.Sale{}
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		from, to := now.Add(-time.Hour), now.Add(time.Hour)
 		for _, each := range []eachSum{state.EachSaleSum, oneByOne} {
 			orders, value := int64(0), int64(0)
@@ -102,7 +102,7 @@ func TestSumSales(t *testing.T) {
 		})
 	}
 	c.Do(&statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: add}})
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		sums, daily, err := state.SumSales(t.Context(), r, today-6, today, func(of link.Key, _ string) (bool, error) { return of.Slug == "1", nil })
 		if err != nil || len(sums) != 1 || len(daily) != 7 {
 			t.Fatalf("%v, %v, %v", sums, daily, err)
@@ -138,7 +138,7 @@ func TestSaleCampaigns(t *testing.T) {
 		add.Sales = append(add.Sales, &feedpb.Sale{Id: []byte(strconv.Itoa(i)), At: now.Unix(), Day: uint32(today), Domain: statetest.Domain, Click: click.Append(nil), Value: 1e18})
 	}
 	c.Do(&statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: add}})
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		for item, err := range r.Scan([]byte("$"), []byte("%")) {
 			if err != nil || len(item.Value) > 10_000 {
 				t.Errorf("%q has %d bytes (%v)", item.Key, len(item.Value), err)
@@ -177,7 +177,7 @@ func TestSaleCompleted(t *testing.T) {
 		c.Do(&statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: &statepb.AddSales{Sales: []*feedpb.Sale{sale}}}})
 	}
 	count := 0
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		return state.EachSale(r, now.Add(-time.Hour), now.Add(time.Hour), func(sale *feedpb.Sale, o *clicks.Origin) error {
 			if count++; o.Link.Slug != "a" || !sale.GetConfirmed() {
 				t.Errorf("%s: %v", sale.GetId(), sale)
@@ -209,7 +209,7 @@ func TestSaleBeforeClick(t *testing.T) {
 		sale.Id, sale.Day, sale.Domain, sale.Customer, sale.Confirmed = []byte{byte(id)}, uint32(today), statetest.Domain, []byte("V1"), true
 		c.Do(&statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: &statepb.AddSales{Sales: []*feedpb.Sale{sale}}}})
 	}
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		return state.EachSale(r, now.Add(-time.Hour), now.Add(time.Hour), func(sale *feedpb.Sale, o *clicks.Origin) error {
 			if before := sale.GetId()[0] == 2; before != (o.Link.Slug == "") {
 				t.Errorf("sale %d came from %+v", sale.GetId()[0], o)

@@ -50,7 +50,7 @@ func TestSearchRows(t *testing.T) {
 		}
 		return text
 	}
-	err = c.Read(t.Context(), true, func(r raftstore.Reader) error {
+	err = c.ReadLocal(t.Context(), func(r raftstore.Reader) error {
 		all, changed := map[uint64]string{}, map[uint64]string{}
 		changes, err := state.ChangedSince(r, before)
 		for i := range changes.Rows {

@@ -40,8 +40,10 @@ type Certificates struct {
 // State provides the replicated state and the key that its private keys are
 // encrypted with.
 type State interface {
-	// Read calls read with a view of the state; stale: it may lag behind.
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
+	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
+	// ReadLocal calls read with this node's own view of the state, which may lag behind.
+	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 	// SealingKey returns nil while the node has none.
 	SealingKey() *sealing.Key
 }
@@ -78,7 +80,7 @@ func (c *Certificates) ConfigFor(hello *tls.ClientHelloInfo) (*tls.Config, error
 func (c *Certificates) challenge(ctx context.Context, name string) (shown *tls.Certificate, err error) {
 	ctx, cancel := context.WithTimeout(ctx, challengeTimeout)
 	defer cancel()
-	err = c.node.Read(ctx, false, func(r raftstore.Reader) error {
+	err = c.node.ReadLatest(ctx, func(r raftstore.Reader) error {
 		if kept, err := state.GetCertificate(r, name); err != nil || kept == nil || !kept.GetConsole() {
 			return errors.Join(errNoChallenge, err)
 		}
@@ -113,7 +115,7 @@ func (c *Certificates) Run(ctx context.Context) {
 func (c *Certificates) refresh() error {
 	names := map[string]*tls.Certificate{}
 	var errs []error
-	err := c.node.Read(context.Background(), true, func(r raftstore.Reader) error {
+	err := c.node.ReadLocal(context.Background(), func(r raftstore.Reader) error {
 		all, err := state.Certificates(r)
 		if err != nil {
 			return err

@@ -39,7 +39,7 @@ func TestClusterSetupKeepsTheRest(t *testing.T) {
 		if err := cmd.ExecuteContext(t.Context()); err != nil {
 			return settings, err
 		}
-		return settings, cluster.Read(t.Context(), true, func(r raftstore.Reader) (err error) {
+		return settings, cluster.ReadLocal(t.Context(), func(r raftstore.Reader) (err error) {
 			settings, err = state.GetAcme(r)
 			return err
 		})

@@ -65,11 +65,8 @@ type newcomer struct {
 	empty *backend
 }
 
-func (n newcomer) Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error {
-	if stale {
-		return n.empty.Read(ctx, stale, read)
-	}
-	return n.backend.Read(ctx, stale, read)
+func (n newcomer) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return n.empty.ReadLocal(ctx, read)
 }
 
 func TestClusterAuthorityOfNewNode(t *testing.T) {
@@ -355,8 +352,12 @@ func TestClusterSigning(t *testing.T) {
 // closedBackend is a state that cannot be read.
 type closedBackend struct{ admission.Backend }
 
-func (closedBackend) Read(context.Context, bool, func(raftstore.Reader) error) error {
+func (closedBackend) ReadLatest(context.Context, func(raftstore.Reader) error) error {
 	return raftstore.ErrClosed
+}
+
+func (b closedBackend) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return b.ReadLatest(ctx, read)
 }
 
 // Whoever has the cluster's secret may join, but takes no name from a node that lives.

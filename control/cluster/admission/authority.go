@@ -53,7 +53,7 @@ func (s State) ensureSigner(ctx context.Context, authority *identity.Authority) 
 
 // Signer returns the cluster's signing key, nil if it has none.
 func (s State) Signer(ctx context.Context) (signer *identity.Signer, err error) {
-	err = s.Backend.Read(ctx, true, func(r raftstore.Reader) error {
+	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 		stored, err := state.Signer(r)
 		if err != nil || stored == nil {
 			return err

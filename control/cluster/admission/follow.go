@@ -24,7 +24,7 @@ type Log interface {
 func (s State) FollowRevoked(ctx context.Context, log Log, keys *identity.Keys) error {
 	known, applied := (*link.Revision)(nil), uint64(0)
 	for {
-		err := s.Backend.Read(ctx, true, func(r raftstore.Reader) error {
+		err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
 			at, err := state.RevokedAt(r)
 			if err != nil || known != nil && at == *known {
 				return err

@@ -65,13 +65,17 @@ func (b *backend) Propose(ctx context.Context, command *statepb.Command) (*state
 	return result.(*statepb.Result), nil
 }
 
-func (b *backend) Read(_ context.Context, _ bool, read func(raftstore.Reader) error) (err error) {
+func (b *backend) ReadLatest(_ context.Context, read func(raftstore.Reader) error) (err error) {
 	v, err := b.store.View()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	return read(v)
+}
+
+func (b *backend) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return b.ReadLatest(ctx, read)
 }
 
 // node is a control node that issues certificates.
@@ -179,7 +183,7 @@ func (n *node) token(role identity.Role, name string) identity.Token {
 }
 
 func (n *node) joinTokens() (tokens []*statepb.JoinToken, err error) {
-	err = n.Read(n.t.Context(), false, func(r raftstore.Reader) (err error) {
+	err = n.ReadLatest(n.t.Context(), func(r raftstore.Reader) (err error) {
 		tokens, err = state.JoinTokens(r)
 		return err
 	})

@@ -40,7 +40,7 @@ func (s *Signing) Sign(message []byte) []byte {
 func (s *Signing) signer() *identity.Signer {
 	known := s.current.Load()
 	var stored *statepb.SigningKey
-	err := s.Backend.Read(context.Background(), true, func(r raftstore.Reader) (err error) {
+	err := s.Backend.ReadLocal(context.Background(), func(r raftstore.Reader) (err error) {
 		stored, err = state.Signer(r)
 		return err
 	})

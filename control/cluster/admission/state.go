@@ -22,9 +22,10 @@ import (
 type Backend interface {
 	// Propose stamps a command with the time, commits it and returns its result.
 	Propose(ctx context.Context, command *statepb.Command) (*statepb.Result, error)
-	// Read calls read with a view of the state. The view contains everything committed
-	// before the call or, with stale, whatever this node has applied.
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
+	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
+	// ReadLocal calls read with this node's own view of the state, which may lag behind.
+	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 }
 
 // system is the actor of operations that the program proposes on its own.
@@ -50,8 +51,8 @@ func (s State) Authority(ctx context.Context) (authority *identity.Authority, er
 	}
 	// A stale read suffices, as a cluster never changes its authority. Only a node that has
 	// just joined may not have it yet.
-	if err = s.Backend.Read(ctx, true, read); errors.Is(err, enroll.ErrNoAuthority) {
-		err = s.Backend.Read(ctx, false, read)
+	if err = s.Backend.ReadLocal(ctx, read); errors.Is(err, enroll.ErrNoAuthority) {
+		err = s.Backend.ReadLatest(ctx, read)
 	}
 	return authority, err
 }
@@ -64,7 +65,7 @@ func (s State) Redeem(ctx context.Context, hash []byte, who enroll.Applicant, is
 	node := who.Node
 	// Anybody who knows the address may ask, so only requests with existing tokens are
 	// written to the log.
-	err = s.Backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		token, err := state.GetJoinToken(r, hash)
 		switch {
 		case err != nil:
@@ -106,7 +107,7 @@ func (s State) redeemSecret(ctx context.Context, who enroll.Applicant, issue enr
 	role := string(who.Roles[0])
 	id = identity.ID{Cluster: authority.Cluster(), Role: who.Roles[0], Node: cmp.Or(who.Node, role+"-"+identity.TokenID(issue.Key))}
 	replaces := false
-	err = s.Backend.Read(ctx, false, func(r raftstore.Reader) error {
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		old, err := state.GetIdentity(r, role, id.Node)
 		if err != nil || old == nil || old.GetRevokedAt() != 0 {
 			return err
@@ -131,7 +132,7 @@ func (s State) Renew(ctx context.Context, peer *identity.Peer, issue enroll.Issu
 	}
 	// After a restore or a recovery the state lacks what was issued after the backup.
 	var node *statepb.NodeIdentity
-	readErr := s.Backend.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	readErr := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		node, err = state.GetIdentity(r, string(peer.Role), peer.Node)
 		return err
 	})

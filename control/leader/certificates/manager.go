@@ -20,7 +20,8 @@ import (
 type Store interface {
 	Leads() bool
 	Now() time.Time
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLocal calls read with this node's own view of the state, which may lag behind.
+	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 	Propose(ctx context.Context, command *statepb.Command) (*statepb.Result, error)
 }
 
@@ -114,7 +115,7 @@ type certificateState struct {
 }
 
 func (m *Manager) read(ctx context.Context) (all certificateState, err error) {
-	err = m.config.Store.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err = m.config.Store.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		if all.sealed, err = state.Sealed(r); err != nil {
 			return err
 		}

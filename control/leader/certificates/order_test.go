@@ -116,7 +116,7 @@ func (k *keys) lose() {
 }
 
 func (s *site) challenges() (all []state.Challenge) {
-	if err := s.Read(context.Background(), true, func(r raftstore.Reader) (err error) {
+	if err := s.ReadLocal(context.Background(), func(r raftstore.Reader) (err error) {
 		all, err = state.Challenges(r)
 		return err
 	}); err != nil {
@@ -197,7 +197,7 @@ func (s *site) order(name, challenge string) {
 func (s *site) await(name, what string, is func(*state.Certificate) bool) (c *state.Certificate) {
 	s.t.Helper()
 	for end := time.Now().Add(testTimeout); ; time.Sleep(5 * time.Millisecond) {
-		if err := s.Read(s.t.Context(), true, func(r raftstore.Reader) (err error) {
+		if err := s.ReadLocal(s.t.Context(), func(r raftstore.Reader) (err error) {
 			c, err = state.GetCertificate(r, name)
 			return err
 		}); err != nil {

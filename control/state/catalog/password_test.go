@@ -27,7 +27,7 @@ func newCache(t *testing.T, derive func()) *catalog.View {
 		return make([]byte, 32)
 	})
 	var view *catalog.View
-	err := statetest.New(t).Read(t.Context(), false, func(r raftstore.Reader) (err error) {
+	err := statetest.New(t).ReadLatest(t.Context(), func(r raftstore.Reader) (err error) {
 		view, err = cache.Read(r)
 		return err
 	})

@@ -27,7 +27,7 @@ func BenchmarkBuild(b *testing.B) {
 		c.Do(creating...)
 	}
 	for b.Loop() {
-		err := c.Read(b.Context(), true, func(r raftstore.Reader) error { return (&search.Index{}).Build(b.Context(), r) })
+		err := c.ReadLocal(b.Context(), func(r raftstore.Reader) error { return (&search.Index{}).Build(b.Context(), r) })
 		if err != nil {
 			b.Fatal(err)
 		}

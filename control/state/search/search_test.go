@@ -35,7 +35,7 @@ func run(t *testing.T, c *statetest.Cluster, x *search.Index) *search.Index {
 	ctx, cancel := context.WithCancel(t.Context())
 	x.Run(ctx, func(ctx context.Context, read func(raftstore.Reader) error) error {
 		defer cancel()
-		return c.Read(ctx, true, read)
+		return c.ReadLocal(ctx, read)
 	}, slog.New(slog.DiscardHandler))
 	return x
 }
@@ -286,7 +286,7 @@ func TestImportsComeFirst(t *testing.T) {
 					c.AddLink(fmt.Sprint("n", n), "https://example.org/"+strings.Repeat("x", 2000))
 				}
 			}
-			err := c.Read(ctx, true, read)
+			err := c.ReadLocal(ctx, read)
 			page, failed := x.Find(state.LinkQuery{}, search.Newest, nil, 1)
 			if totals = append(totals, page.Total); len(totals) == 4 {
 				cancel()
@@ -301,7 +301,7 @@ func TestImportsComeFirst(t *testing.T) {
 
 func read(t *testing.T, c *statetest.Cluster, f func(raftstore.Reader) error) {
 	t.Helper()
-	if err := c.Read(t.Context(), true, f); err != nil {
+	if err := c.ReadLocal(t.Context(), f); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -111,13 +111,18 @@ func (c *Cluster) ProposeOn(ctx context.Context, directory []byte, command *stat
 	return result, nil
 }
 
-// Read calls read with the current state, which does not include concurrent changes.
-func (c *Cluster) Read(ctx context.Context, _ bool, read func(raftstore.Reader) error) error {
+// ReadLatest calls read with the current state, which does not include concurrent changes.
+func (c *Cluster) ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	at, _ := c.now()
 	return read(at.view())
+}
+
+// ReadLocal is ReadLatest: this cluster never lags behind.
+func (c *Cluster) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return c.ReadLatest(ctx, read)
 }
 
 // Do applies operations on behalf of the control plane itself. A refusal ends the test.

@@ -26,12 +26,12 @@ func TestReadsAreConsistent(t *testing.T) {
 	t.Parallel()
 	c := statetest.New(t)
 	c.AddLink("a", "https://example.org/")
-	err := c.Read(t.Context(), false, func(r raftstore.Reader) error {
+	err := c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		c.AddLink("b", "https://example.org/")
 		if find(t, r, "a") == nil || find(t, r, "b") != nil {
 			t.Error("the view has changed")
 		}
-		return c.Read(t.Context(), false, func(r raftstore.Reader) error {
+		return c.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 			if find(t, r, "b") == nil {
 				t.Error("a new view does not include the change")
 			}
@@ -47,7 +47,7 @@ func TestClustersAreIndependent(t *testing.T) {
 	t.Parallel()
 	one, other := statetest.New(t), statetest.New(t)
 	one.AddLink("a", "https://example.org/")
-	if err := other.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := other.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		if find(t, r, "a") != nil {
 			t.Error("a link of one cluster is in another")
 		}
@@ -61,7 +61,7 @@ func TestStaleCatalog(t *testing.T) {
 	t.Parallel()
 	c := statetest.New(t)
 	var mark [32]byte
-	if err := c.Read(t.Context(), false, func(r raftstore.Reader) (err error) {
+	if err := c.ReadLatest(t.Context(), func(r raftstore.Reader) (err error) {
 		mark, err = state.CatalogDigest(r)
 		return err
 	}); err != nil {

@@ -44,7 +44,7 @@ func (s *shop) change(change statepb.ChangeCustomers_Change, ids ...string) {
 func (s *shop) sorted() (all *audience.Audience, tiers map[string]string) {
 	s.Helper()
 	tiers = map[string]string{}
-	if err := s.Read(s.Context(), false, func(r raftstore.Reader) (err error) {
+	if err := s.ReadLatest(s.Context(), func(r raftstore.Reader) (err error) {
 		if all, err = audience.Read(r, s.now); err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func TestTiers(t *testing.T) {
 		t.Errorf("after merging and forgetting: %v", got)
 	}
 	s.change(statepb.ChangeCustomers_CHANGE_FORGET, "best") // the same person
-	if err := s.Read(t.Context(), false, func(r raftstore.Reader) error {
+	if err := s.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		for item, err := range r.Scan(nil, nil) {
 			if row := append(slices.Clone(item.Key), item.Value...); err != nil || slices.ContainsFunc([]string{"lost", "best", "good"}, func(id string) bool { return slices.Contains(splitWords(row), id) }) {
 				t.Errorf("%q has somebody who was forgotten: %v", row, err)

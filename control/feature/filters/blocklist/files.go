@@ -159,7 +159,7 @@ func (f *Files) apply(ctx context.Context, file, name string, text []byte) error
 		return err
 	}
 	var existing *state.Blocklist
-	if err := f.Store.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	if err := f.Store.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		existing, err = state.GetBlocklist(r, name)
 		return err
 	}); err != nil {

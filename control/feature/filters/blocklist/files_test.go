@@ -39,7 +39,7 @@ func TestFiles(t *testing.T) {
 			time.Sleep(2 * time.Second)
 			synctest.Wait()
 			var set *safety.Set
-			if err := cluster.Read(ctx, false, func(r raftstore.Reader) (err error) {
+			if err := cluster.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 				set, err = state.Blocked(r)
 				return err
 			}); err != nil {

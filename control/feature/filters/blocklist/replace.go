@@ -16,9 +16,8 @@ import (
 type Store interface {
 	// Propose proposes a command and returns its result.
 	Propose(ctx context.Context, command *statepb.Command) (*statepb.Result, error)
-	// Read calls read with a view that includes everything acknowledged before the call or, if
-	// stale is true, with this node's possibly older state.
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
+	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
 }
 
 // Limits on the parts of a list in one command.
@@ -87,7 +86,7 @@ func replace(ctx context.Context, store Store, with Replacement) (revision link.
 
 // operations returns the operations that replace the list as it is now.
 func (with *Replacement) operations(ctx context.Context, store Store) (operations []*statepb.Operation, err error) {
-	err = store.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = store.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		operations, err = state.ChangeBlocklist(r, with.Put, with.parts)
 		return err
 	})

@@ -36,12 +36,12 @@ const (
 
 // Copier copies clicks while its node leads. All fields are required.
 type Copier struct {
-	URL    string // of the server's HTTP interface, with user, password and ?database= if needed
-	Client *http.Client
-	Leads  func() bool
-	Read   func(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
-	Zones  func(raftstore.Reader) (func(link.Domain) *time.Location, error)
-	Logger *slog.Logger
+	URL       string // of the server's HTTP interface, with user, password and ?database= if needed
+	Client    *http.Client
+	Leads     func() bool
+	ReadLocal func(ctx context.Context, read func(raftstore.Reader) error) error
+	Zones     func(raftstore.Reader) (func(link.Domain) *time.Location, error)
+	Logger    *slog.Logger
 
 	days map[clicks.Day]*day // nil: it is not known what the table has
 }
@@ -126,7 +126,7 @@ var errFull = errors.New("enough clicks for one request")
 // next returns the next clicks of one day; none: all were read.
 func (c *Copier) next(ctx context.Context) (rows []byte, err error) {
 	again := "" // selects clicks that edges send again
-	err = c.Read(ctx, true, func(r raftstore.Reader) error {
+	err = c.ReadLocal(ctx, func(r raftstore.Reader) error {
 		zones, err := c.Zones(r)
 		if err != nil {
 			return err

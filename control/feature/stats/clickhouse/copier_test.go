@@ -81,7 +81,7 @@ func TestCopier(t *testing.T) {
 		}
 		run := func() {
 			copier := &clickhouse.Copier{
-				URL: "http://suodi:secret@warehouse.example:8123/?database=links", Client: &http.Client{Transport: server}, Leads: func() bool { return true }, Read: cluster.Read, Logger: slog.New(slog.DiscardHandler),
+				URL: "http://suodi:secret@warehouse.example:8123/?database=links", Client: &http.Client{Transport: server}, Leads: func() bool { return true }, ReadLocal: cluster.ReadLocal, Logger: slog.New(slog.DiscardHandler),
 				Zones: func(raftstore.Reader) (func(link.Domain) *time.Location, error) {
 					return func(link.Domain) *time.Location { return time.UTC }, nil
 				},

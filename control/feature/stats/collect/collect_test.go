@@ -181,7 +181,7 @@ func TestEveryClickCountsOnce(t *testing.T) {
 }
 
 func (s *store) day(t *testing.T, of clicks.Head) (day *clicks.Body, err error) {
-	return day, s.Read(t.Context(), false, func(r raftstore.Reader) error {
+	return day, s.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 		day, err = state.ClickDay(r, of)
 		return err
 	})
@@ -259,7 +259,7 @@ func TestCollectBoundsWhatIsStored(t *testing.T) {
 			t.Errorf("today has %+v (%v)", day.Total(), err)
 		}
 		days := 0
-		if err := s.Read(t.Context(), false, func(r raftstore.Reader) error {
+		if err := s.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 			return state.UncompactedClicks(r, nil, func(state.UncompactedDay) bool { days++; return true })
 		}); err != nil || days != 501 {
 			t.Errorf("%d days are stored (%v)", days, err)
@@ -396,7 +396,7 @@ func TestCompactor(t *testing.T) {
 		e.clicks = append(e.clicks, 2, 2, 3)
 		e.send(c)
 		uncompacted := func() (sums []int) {
-			if err := s.Read(t.Context(), false, func(r raftstore.Reader) error {
+			if err := s.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 				return state.UncompactedClicks(r, nil, func(day state.UncompactedDay) bool { sums = append(sums, day.Sums); return true })
 			}); err != nil {
 				t.Fatal(err)
@@ -450,8 +450,12 @@ func TestCompactorStopsWithLeadership(t *testing.T) {
 // older is a cluster of version 1, which does not support clicks.
 type older struct{ *store }
 
-func (o older) Read(_ context.Context, _ bool, read func(raftstore.Reader) error) error {
+func (o older) ReadLatest(_ context.Context, read func(raftstore.Reader) error) error {
 	return read(empty{})
+}
+
+func (o older) ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error {
+	return o.ReadLatest(ctx, read)
 }
 
 type empty struct{ raftstore.Reader }
@@ -625,7 +629,7 @@ func TestCompactorExpiresMinutes(t *testing.T) {
 		check := func(when string, want uint64) {
 			t.Helper()
 			people := uint64(0)
-			if err := s.Read(t.Context(), false, func(r raftstore.Reader) error {
+			if err := s.ReadLatest(t.Context(), func(r raftstore.Reader) error {
 				return state.ClickMinutes(r, head(1).Subject, today(), func(_ uint32, count clicks.Count) { people += count.People })
 			}); err != nil || people != want {
 				t.Errorf("%s %d clicks have a minute (%v), want %d", when, people, err, want)

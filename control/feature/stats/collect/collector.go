@@ -87,7 +87,7 @@ func (c *Collector) Collect(ctx context.Context, edge string, batch *clicks.Batc
 		receipt.Refused = err.Error()
 	}
 	if receipt.Refused != "" || batch.At.To == batch.At.From {
-		return receipt, c.config.Store.Read(ctx, false, func(r raftstore.Reader) (err error) {
+		return receipt, c.config.Store.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 			receipt.Position, err = state.ClickPosition(r, batch.Spool)
 			return err
 		})
@@ -221,7 +221,7 @@ func (c *Collector) time(ctx context.Context) (now time.Time, minute uint32) {
 	now = c.config.Now()
 	var version uint32
 	var confirmed time.Time
-	err := c.config.Store.Read(ctx, true, func(r raftstore.Reader) (err error) {
+	err := c.config.Store.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
 		if version, err = state.ClusterVersion(r); err == nil {
 			confirmed, err = state.TimeConfirmed(r)
 		}
@@ -275,7 +275,7 @@ func (c *Collector) measure(ctx context.Context) {
 	if !c.pace.due(c.config.Now()) {
 		return
 	}
-	err := c.config.Store.Read(ctx, true, func(r raftstore.Reader) error {
+	err := c.config.Store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		added, window, err := state.AddedClickSums(r)
 		if err == nil {
 			c.pace.measure(c.config.Now(), added, window)

@@ -147,7 +147,7 @@ func (c *Compactor) expire(ctx context.Context) error {
 func (c *Compactor) expireMinutes(ctx context.Context, now time.Time) error {
 	for last, more := []byte(nil), true; more; {
 		var compactions []*statepb.ClickCompaction
-		err := c.config.Store.Read(ctx, true, func(r raftstore.Reader) error {
+		err := c.config.Store.ReadLocal(ctx, func(r raftstore.Reader) error {
 			return state.OldClickMinutes(r, now, last, func(head []byte) bool {
 				compactions, last = append(compactions, &statepb.ClickCompaction{Head: head}), head
 				return len(compactions) < maxExpiredPerEntry
@@ -168,7 +168,7 @@ func (c *Compactor) expireMinutes(ctx context.Context, now time.Time) error {
 func (c *Compactor) find(ctx context.Context, from []byte, due func(state.UncompactedDay) bool) (days []state.UncompactedDay, next []byte, err error) {
 	began := time.Now()
 	defer func() { c.scanTime += time.Since(began) }()
-	err = c.config.Store.Read(ctx, true, func(r raftstore.Reader) error {
+	err = c.config.Store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		return state.UncompactedClicks(r, from, func(day state.UncompactedDay) bool {
 			if len(days) == maxDaysPerScan {
 				next = day.Head

@@ -21,8 +21,10 @@ var errClusterVersion = fmt.Errorf("clicks require cluster version %d: run `suod
 type Store interface {
 	// Propose commits a command and returns the result of applying it.
 	Propose(ctx context.Context, command *statepb.Command) (*statepb.Result, error)
-	// Read calls read with a view of the state; stale: it may lag behind.
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
+	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
+	// ReadLocal calls read with this node's own view of the state, which may lag behind.
+	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 }
 
 // Config configures a Collector or a Compactor; zero means the default.
@@ -70,7 +72,7 @@ func (c Config) withDefaults() Config {
 // needsVersion returns errClusterVersion while some node may not support what a cluster version
 // introduced.
 func (c Config) needsVersion(ctx context.Context, needed uint32) error {
-	return c.Store.Read(ctx, true, func(r raftstore.Reader) error {
+	return c.Store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		if err == nil && version < needed {
 			err = errClusterVersion

@@ -26,7 +26,7 @@ func (c Config) addSales(ctx context.Context, encoded [][]byte) (int, error) {
 	}
 	op := &statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: add}}
 	command := &statepb.Command{Operations: []*statepb.Operation{op}}
-	if err := c.Store.Read(ctx, true, func(r raftstore.Reader) error {
+	if err := c.Store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		version, err := state.ClusterVersion(r)
 		if err == nil && version < state.RequiredVersion(command) {
 			err = errSalesVersion

@@ -63,7 +63,7 @@ func count(t *testing.T, c *statetest.Cluster, subject clicks.Subject, moments .
 // ask calls answer with the state.
 func ask(t *testing.T, c *statetest.Cluster, answer func(raftstore.Reader) error) {
 	t.Helper()
-	if err := c.Read(t.Context(), false, answer); err != nil {
+	if err := c.ReadLatest(t.Context(), answer); err != nil {
 		t.Fatal(err)
 	}
 }

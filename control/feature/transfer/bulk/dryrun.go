@@ -32,7 +32,7 @@ func (m *importRun) count(ctx context.Context, op *statepb.ImportLinks) error {
 	var created, updated, unchanged, skipped uint64
 	var samples []Sample
 	notes := op.Notes
-	err := m.store.Read(ctx, true, func(r raftstore.Reader) error {
+	err := m.store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		for _, row := range op.GetLinks() {
 			was, err := m.tried.meet(r, row.GetLink(), m.conflict)
 			if err != nil {

@@ -127,7 +127,7 @@ func (e *editRun) nextLinks(ctx context.Context, after link.Key) (op *statepb.Im
 	op = &statepb.ImportLinks{Id: e.id, First: e.row + 1, Conflict: statepb.Conflict_CONFLICT_UPDATE}
 	last = after
 	size := 0
-	err = e.store.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = e.store.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		if e.looked.IsZero() {
 			if e.looked, err = state.Head(r); err != nil {
 				return err

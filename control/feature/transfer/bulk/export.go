@@ -30,7 +30,7 @@ type Export struct {
 // writing, it calls begin with the view's revision to get the writer. It returns the links that the
 // format cannot represent.
 func (j *Jobs) Export(ctx context.Context, out Export, begin func(link.Revision) io.Writer) (omitted exchange.Omitted, err error) {
-	err = j.store.Read(ctx, true, func(r raftstore.Reader) error {
+	err = j.store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		view, err := j.catalog.Read(r)
 		if err != nil {
 			return err

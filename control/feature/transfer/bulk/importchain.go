@@ -98,7 +98,7 @@ func (m *importRun) followShortLinks(ctx context.Context, rows []*row) error {
 				to, known = m.tried.destination(key)
 			}
 			if !known {
-				if err := m.store.Read(ctx, true, func(r raftstore.Reader) error {
+				if err := m.store.ReadLocal(ctx, func(r raftstore.Reader) error {
 					old, err := state.GetLink(r, key)
 					if grant := m.links.Grant; old != nil && onlyLeads(old) && grant.Reaches(string(key.Domain)) && grant.See.Has(string(key.Domain), old.Space, old.CreatedBy) {
 						to = old.URL

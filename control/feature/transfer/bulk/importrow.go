@@ -50,7 +50,7 @@ func (m *importRun) operation(ctx context.Context, c chunk) (op *statepb.ImportL
 		return nil, nil, err
 	}
 	var version uint32
-	err = m.store.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err = m.store.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		version, err = state.ClusterVersion(r)
 		return err
 	})
@@ -130,7 +130,7 @@ func (m *importRun) keepClicks(ctx context.Context, rows []*row) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	return m.store.Read(ctx, true, func(r raftstore.Reader) error {
+	return m.store.ReadLocal(ctx, func(r raftstore.Reader) error {
 		counts := linkCounts{reader: r, today: today()}
 		for _, row := range rows {
 			here, err := counts.Clicks(row.old)
@@ -186,7 +186,7 @@ func (m *importRun) lookUp(ctx context.Context, rows []*row) error {
 		}
 		keys[i] = m.folded(key)
 	}
-	return m.store.Read(ctx, false, func(r raftstore.Reader) error {
+	return m.store.ReadLatest(ctx, func(r raftstore.Reader) error {
 		return state.GetLinks(r, keys, func(i int, old *link.Link) { rows[i].old = old })
 	})
 }

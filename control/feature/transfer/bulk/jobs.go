@@ -14,9 +14,10 @@ import (
 type Store interface {
 	// Propose proposes a command and returns its result.
 	Propose(ctx context.Context, command *statepb.Command) (*statepb.Result, error)
-	// Read calls read with a view that includes everything acknowledged before the call or, if
-	// stale is true, with this node's possibly older state.
-	Read(ctx context.Context, stale bool, read func(raftstore.Reader) error) error
+	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
+	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
+	// ReadLocal calls read with this node's own view of the state, which may lag behind.
+	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 }
 
 // Jobs runs the imports, edits and exports of one node, and reports the jobs of other nodes.

@@ -23,7 +23,7 @@ func (j *Jobs) Find(ctx context.Context, id string, visible func(*Job) bool) (*J
 		return local, nil
 	}
 	var stored *statepb.Import
-	err := j.store.Read(ctx, false, func(r raftstore.Reader) (err error) {
+	err := j.store.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		stored, err = state.GetImport(r, id)
 		return err
 	})
@@ -57,7 +57,7 @@ func (j *Jobs) List(ctx context.Context) ([]*Job, error) {
 	// This must precede reading the state: a job that ends in between is found there.
 	local := j.local.all()
 	byID := map[string]*Job{}
-	err := j.store.Read(ctx, false, func(r raftstore.Reader) error {
+	err := j.store.ReadLatest(ctx, func(r raftstore.Reader) error {
 		stored, err := state.Imports(r)
 		for _, one := range stored {
 			byID[one.GetId()] = &Job{Import: one}
@@ -96,7 +96,7 @@ func (j *Jobs) List(ctx context.Context) ([]*Job, error) {
 func (j *Jobs) EachNote(ctx context.Context, job *Job, yield func(*statepb.RowNote) bool) error {
 	notes := slices.Clone(job.notes)
 	if !job.DryRun {
-		err := j.store.Read(ctx, true, func(r raftstore.Reader) error {
+		err := j.store.ReadLocal(ctx, func(r raftstore.Reader) error {
 			return state.ImportNotes(r, job.GetId(), 0, func(note *statepb.RowNote) bool {
 				notes = append(notes, note)
 				return true
