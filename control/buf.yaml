@@ -9,5 +9,9 @@ lint:
     - PACKAGE_DIRECTORY_MATCH
     # The service is what the design calls it: the feed.
     - SERVICE_SUFFIX
+  ignore_only:
+    # The feed's service is apart from its messages, which must not need gRPC.
+    PACKAGE_SAME_DIRECTORY: [protocol/feed]
+    PACKAGE_SAME_GO_PACKAGE: [protocol/feed]
 breaking:
   use: [WIRE]

@@ -16,6 +16,7 @@ import (
 
 	"suodi/control/lib/await"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -38,7 +39,7 @@ func (c *testCluster) follow(i int, edge string) <-chan *feedpb.ControlMessage {
 	go func() {
 		defer close(done)
 		for ctx.Err() == nil {
-			followOnce(ctx, feedpb.NewFeedClient(conn), edge, messages)
+			followOnce(ctx, feedrpc.NewFeedClient(conn), edge, messages)
 			select {
 			case <-time.After(100 * time.Millisecond):
 			case <-ctx.Done():
@@ -49,7 +50,7 @@ func (c *testCluster) follow(i int, edge string) <-chan *feedpb.ControlMessage {
 }
 
 // followOnce passes on the messages that an edge receives until the stream ends.
-func followOnce(ctx context.Context, from feedpb.FeedClient, edge string, messages chan<- *feedpb.ControlMessage) {
+func followOnce(ctx context.Context, from feedrpc.FeedClient, edge string, messages chan<- *feedpb.ControlMessage) {
 	stream, err := from.Follow(ctx)
 	if err != nil {
 		return

@@ -28,6 +28,7 @@ import (
 	"suodi/control/lib/await"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/identity"
 	"suodi/control/protocol/identity/enroll"
 	"suodi/control/protocol/identity/rpc"
@@ -664,7 +665,7 @@ func joinEdge(t *testing.T, s *control.Server) {
 	defer func() { _ = conn.Close() }()
 	hello := &feedpb.Hello{EdgeId: keys.ID().Node, RecordFormats: []uint32{link.RecordFormat}, Signed: true}
 	await.Until(t, "the edge gets its links", func() bool {
-		stream, err := feedpb.NewFeedClient(conn).Follow(t.Context())
+		stream, err := feedrpc.NewFeedClient(conn).Follow(t.Context())
 		if err == nil {
 			err = stream.Send(&feedpb.EdgeMessage{Message: &feedpb.EdgeMessage_Hello{Hello: hello}})
 		}

@@ -12,6 +12,7 @@ import (
 	"suodi/control"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -25,7 +26,7 @@ func secretOf(t testing.TB, s *control.Server) (secret []byte) {
 	defer func() { _ = conn.Close() }()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	stream, err := feedpb.NewFeedClient(conn).Follow(ctx)
+	stream, err := feedrpc.NewFeedClient(conn).Follow(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}

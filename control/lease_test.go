@@ -12,6 +12,7 @@ import (
 
 	"suodi/control/lib/await"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -27,13 +28,13 @@ func (c *testCluster) lease(i int, slug link.Slug, nonce uint64) (lease *feedpb.
 	defer func() { _ = conn.Close() }()
 	claims := []*feedpb.LeaseClaim{{Key: link.Key{Domain: "go.example.com", Slug: slug}.Bytes(), Nonce: nonce}}
 	await.Until(c.t, "a lease is granted", func() bool {
-		lease, took, err = leaseOnce(c.t.Context(), feedpb.NewFeedClient(conn), claims)
+		lease, took, err = leaseOnce(c.t.Context(), feedrpc.NewFeedClient(conn), claims)
 		return err == nil && lease.GetTo() > 0
 	})
 	return lease, took
 }
 
-func leaseOnce(ctx context.Context, from feedpb.FeedClient, claims []*feedpb.LeaseClaim) (*feedpb.Lease, time.Duration, error) {
+func leaseOnce(ctx context.Context, from feedrpc.FeedClient, claims []*feedpb.LeaseClaim) (*feedpb.Lease, time.Duration, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := from.Follow(ctx)

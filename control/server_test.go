@@ -25,6 +25,7 @@ import (
 	"suodi/control"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 	"suodi/raftstore"
 )
@@ -411,7 +412,7 @@ func TestClusterFeedAndWaitForEdges(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	stream, err := feedpb.NewFeedClient(conn).Follow(t.Context())
+	stream, err := feedrpc.NewFeedClient(conn).Follow(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -528,7 +529,7 @@ func TestClusterCloseAnswersWaiters(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	stream, err := feedpb.NewFeedClient(conn).Follow(t.Context())
+	stream, err := feedrpc.NewFeedClient(conn).Follow(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

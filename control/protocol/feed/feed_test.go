@@ -20,6 +20,7 @@ import (
 	"suodi/control/lib/pipe"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -367,7 +368,7 @@ func isPort(address string) bool {
 
 // serve serves a feed on an address of network, a new one if empty, until stop is
 // called or the test ends.
-func serve(t testing.TB, address string, f feedpb.FeedServer, options ...grpc.ServerOption) (at string, stop func()) {
+func serve(t testing.TB, address string, f feedrpc.FeedServer, options ...grpc.ServerOption) (at string, stop func()) {
 	t.Helper()
 	l, err := network.Listen(address)
 	check(t, err)
@@ -375,17 +376,17 @@ func serve(t testing.TB, address string, f feedpb.FeedServer, options ...grpc.Se
 }
 
 // servePort is serve on a port of this machine.
-func servePort(t testing.TB, address string, f feedpb.FeedServer, options ...grpc.ServerOption) (at string, stop func()) {
+func servePort(t testing.TB, address string, f feedrpc.FeedServer, options ...grpc.ServerOption) (at string, stop func()) {
 	t.Helper()
 	l, err := net.Listen("tcp", address)
 	check(t, err)
 	return serveOn(t, l, f, options...)
 }
 
-func serveOn(t testing.TB, l net.Listener, f feedpb.FeedServer, options ...grpc.ServerOption) (at string, stop func()) {
+func serveOn(t testing.TB, l net.Listener, f feedrpc.FeedServer, options ...grpc.ServerOption) (at string, stop func()) {
 	t.Helper()
 	g := grpc.NewServer(append(feed.ServerOptions(), options...)...)
-	feedpb.RegisterFeedServer(g, f)
+	feedrpc.RegisterFeedServer(g, f)
 	served := make(chan error, 1)
 	go func() { served <- g.Serve(l) }()
 	stop = sync.OnceFunc(func() {

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -213,7 +214,7 @@ func (f *follower) follow(ctx context.Context, known *upstreams, at int) (err er
 		}
 	}()
 
-	stream, err := feedpb.NewFeedClient(conn).Follow(ctx)
+	stream, err := feedrpc.NewFeedClient(conn).Follow(ctx)
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"suodi/control/lib/pipe"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 	"suodi/wasm/visit"
 )
@@ -148,7 +149,7 @@ func TestFollowOfAnotherCluster(t *testing.T) {
 // scripted is a control plane that sends the test's messages and records what
 // it receives.
 type scripted struct {
-	feedpb.UnimplementedFeedServer
+	feedrpc.UnimplementedFeedServer
 	say   []*feedpb.ControlMessage
 	heard chan *feedpb.EdgeMessage
 }

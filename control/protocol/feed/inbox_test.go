@@ -14,6 +14,7 @@ import (
 
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -100,7 +101,7 @@ func TestRequestsWhileASnapshotIsInstalled(t *testing.T) {
 
 // flood is a control plane that sends messages without waiting for acknowledgements.
 type flood struct {
-	feedpb.UnimplementedFeedServer
+	feedrpc.UnimplementedFeedServer
 	sent atomic.Int64 // bytes
 }
 

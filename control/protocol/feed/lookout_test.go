@@ -14,6 +14,7 @@ import (
 
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 )
 
 // frost stops everything that a server sends and receives, like SIGSTOP or a cut network, until it
@@ -108,7 +109,7 @@ func newLookedAt(t *testing.T, old bool) *lookedAt {
 	n.server = feed.NewServer(feed.ServerConfig{Source: n.source, Note: note, Standing: func() feedpb.Standing { return feedpb.Standing(n.standing.Load()) }})
 	l, err := network.Listen("")
 	check(t, err)
-	var serves feedpb.FeedServer = n.server
+	var serves feedrpc.FeedServer = n.server
 	if old {
 		serves = oldServer{server: n.server}
 	}
@@ -117,7 +118,7 @@ func newLookedAt(t *testing.T, old bool) *lookedAt {
 }
 
 type oldServer struct {
-	feedpb.UnimplementedFeedServer
+	feedrpc.UnimplementedFeedServer
 	server *feed.Server
 }
 

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 )
 
 // begin returns the bytes with which a client opens a stream, whose first message
@@ -30,7 +31,7 @@ func begin(t testing.TB, message []byte, size uint32) []byte {
 		{":method", "POST"},
 		{":scheme", "http"},
 		{":authority", "suodi"},
-		{":path", feedpb.Feed_Follow_FullMethodName},
+		{":path", feedrpc.Feed_Follow_FullMethodName},
 		{"content-type", "application/grpc"},
 		{"te", "trailers"},
 	} {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/explain"
 )
 
 // The keys are part of the format: all edges and control nodes must derive the
@@ -40,8 +41,8 @@ func TestExplainHeader(t *testing.T) {
 	if want := "v1.1800000060."; !strings.HasPrefix(value, want) || len(value) != len(want)+43 {
 		t.Fatalf("value %q", value)
 	}
-	check(t, feed.VerifyExplain(key, value, now))
-	check(t, feed.VerifyExplain(key, feed.SignExplain(key, now.Add(feed.MaxExplain)), now))
+	check(t, explain.Verify(key, value, now))
+	check(t, explain.Verify(key, feed.SignExplain(key, now.Add(feed.MaxExplain)), now))
 
 	head, mac := value[:len(value)-43], value[len(value)-43:]
 	other := "A"
@@ -68,8 +69,8 @@ func TestExplainHeader(t *testing.T) {
 		"not in the URL alphabet": {"key", head + "+/" + mac[2:], now, "signature"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			err := feed.VerifyExplain([]byte(test.key), test.value, test.at)
-			if !errors.Is(err, feed.ErrExplain) || !strings.Contains(err.Error(), test.want) {
+			err := explain.Verify([]byte(test.key), test.value, test.at)
+			if !errors.Is(err, explain.ErrHeader) || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("error %v; want one with %q", err, test.want)
 			}
 		})

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -185,10 +186,10 @@ type Edge struct {
 	state    uint64 // changes whenever one of the fields above does
 }
 
-// Server feeds edges. It is a feedpb.FeedServer; Register registers it with a
+// Server feeds edges. It is a feedrpc.FeedServer; Register registers it with a
 // gRPC server.
 type Server struct {
-	feedpb.UnimplementedFeedServer
+	feedrpc.UnimplementedFeedServer
 	config    ServerConfig
 	hub       *hub
 	chunks    chunkCache
@@ -241,7 +242,7 @@ func ServerOptions() []grpc.ServerOption {
 }
 
 // Register registers the feed with a gRPC server.
-func (s *Server) Register(g *grpc.Server) { feedpb.RegisterFeedServer(g, s) }
+func (s *Server) Register(g *grpc.Server) { feedrpc.RegisterFeedServer(g, s) }
 
 // WaitEdges waits until every connected edge has acknowledged the revision. If
 // ctx ends first, it returns the IDs of those that have not.

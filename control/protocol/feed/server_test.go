@@ -18,6 +18,7 @@ import (
 
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 )
 
@@ -36,7 +37,7 @@ func dial(t testing.TB, address string) *edge {
 		cancel()
 		check(t, conn.Close())
 	})
-	stream, err := feedpb.NewFeedClient(conn).Follow(ctx)
+	stream, err := feedrpc.NewFeedClient(conn).Follow(ctx)
 	check(t, err)
 	return &edge{stream, t}
 }

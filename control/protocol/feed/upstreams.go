@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 )
 
 const (
@@ -107,7 +108,7 @@ func (u *upstreams) look(ctx context.Context, i int, timeout time.Duration) sigh
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	answer, err := feedpb.NewFeedClient(conn).Look(ctx, u.request)
+	answer, err := feedrpc.NewFeedClient(conn).Look(ctx, u.request)
 	if err != nil {
 		if status.Code(err) != codes.Unimplemented {
 			u.dropBroken(i, conn)

@@ -5176,10 +5176,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\bStanding\x12\x18\n" +
 	"\x14STANDING_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rSTANDING_FULL\x10\x01\x12\x13\n" +
-	"\x0fSTANDING_BEHIND\x10\x022\x90\x01\n" +
-	"\x04Feed\x12G\n" +
-	"\x06Follow\x12\x1a.suodi.feed.v1.EdgeMessage\x1a\x1d.suodi.feed.v1.ControlMessage(\x010\x01\x12?\n" +
-	"\x04Look\x12\x1a.suodi.feed.v1.LookRequest\x1a\x1b.suodi.feed.v1.LookResponseB$Z\"suodi/control/protocol/feed/feedpbb\x06proto3"
+	"\x0fSTANDING_BEHIND\x10\x02B$Z\"suodi/control/protocol/feed/feedpbb\x06proto3"
 
 var (
 	file_protocol_feed_feedpb_feed_proto_rawDescOnce sync.Once
@@ -5326,12 +5323,8 @@ var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	53, // 68: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
 	53, // 69: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
 	54, // 70: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
-	4,  // 71: suodi.feed.v1.Feed.Follow:input_type -> suodi.feed.v1.EdgeMessage
-	2,  // 72: suodi.feed.v1.Feed.Look:input_type -> suodi.feed.v1.LookRequest
-	5,  // 73: suodi.feed.v1.Feed.Follow:output_type -> suodi.feed.v1.ControlMessage
-	3,  // 74: suodi.feed.v1.Feed.Look:output_type -> suodi.feed.v1.LookResponse
-	73, // [73:75] is the sub-list for method output_type
-	71, // [71:73] is the sub-list for method input_type
+	71, // [71:71] is the sub-list for method output_type
+	71, // [71:71] is the sub-list for method input_type
 	71, // [71:71] is the sub-list for extension type_name
 	71, // [71:71] is the sub-list for extension extendee
 	0,  // [0:71] is the sub-list for field type_name
@@ -5387,7 +5380,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 			NumEnums:      2,
 			NumMessages:   55,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   0,
 		},
 		GoTypes:           file_protocol_feed_feedpb_feed_proto_goTypes,
 		DependencyIndexes: file_protocol_feed_feedpb_feed_proto_depIdxs,

@@ -2,19 +2,19 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.2
 // - protoc             (unknown)
-// source: protocol/feed/feedpb/feed.proto
+// source: protocol/feed/feedrpc/service.proto
 
-// The protocol between the control plane and edges. The comment of package feed
-// describes the order of messages; the numbers of fields and buckets must never
-// change.
+// The feed's service. It has a Go package of its own, so that code which only reads the feed's
+// messages does not link gRPC.
 
-package feedpb
+package feedrpc
 
 import (
 	context "context"
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
+	feedpb "suodi/control/protocol/feed/feedpb"
 )
 
 // This is a compile-time assertion to ensure that this generated file
@@ -34,10 +34,10 @@ type FeedClient interface {
 	// Follow is the stream of one edge. The edge sends a hello, then
 	// acknowledgements, reports and answers; the server sends a welcome, perhaps a
 	// snapshot, then deltas, heartbeats and asks.
-	Follow(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[EdgeMessage, ControlMessage], error)
+	Follow(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[feedpb.EdgeMessage, feedpb.ControlMessage], error)
 	// Look says what the server has. Edges ask the upstreams that they do not follow, and
 	// the one that they follow when it is silent.
-	Look(ctx context.Context, in *LookRequest, opts ...grpc.CallOption) (*LookResponse, error)
+	Look(ctx context.Context, in *feedpb.LookRequest, opts ...grpc.CallOption) (*feedpb.LookResponse, error)
 }
 
 type feedClient struct {
@@ -48,22 +48,22 @@ func NewFeedClient(cc grpc.ClientConnInterface) FeedClient {
 	return &feedClient{cc}
 }
 
-func (c *feedClient) Follow(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[EdgeMessage, ControlMessage], error) {
+func (c *feedClient) Follow(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[feedpb.EdgeMessage, feedpb.ControlMessage], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Feed_ServiceDesc.Streams[0], Feed_Follow_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
-	x := &grpc.GenericClientStream[EdgeMessage, ControlMessage]{ClientStream: stream}
+	x := &grpc.GenericClientStream[feedpb.EdgeMessage, feedpb.ControlMessage]{ClientStream: stream}
 	return x, nil
 }
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type Feed_FollowClient = grpc.BidiStreamingClient[EdgeMessage, ControlMessage]
+type Feed_FollowClient = grpc.BidiStreamingClient[feedpb.EdgeMessage, feedpb.ControlMessage]
 
-func (c *feedClient) Look(ctx context.Context, in *LookRequest, opts ...grpc.CallOption) (*LookResponse, error) {
+func (c *feedClient) Look(ctx context.Context, in *feedpb.LookRequest, opts ...grpc.CallOption) (*feedpb.LookResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(LookResponse)
+	out := new(feedpb.LookResponse)
 	err := c.cc.Invoke(ctx, Feed_Look_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -78,10 +78,10 @@ type FeedServer interface {
 	// Follow is the stream of one edge. The edge sends a hello, then
 	// acknowledgements, reports and answers; the server sends a welcome, perhaps a
 	// snapshot, then deltas, heartbeats and asks.
-	Follow(grpc.BidiStreamingServer[EdgeMessage, ControlMessage]) error
+	Follow(grpc.BidiStreamingServer[feedpb.EdgeMessage, feedpb.ControlMessage]) error
 	// Look says what the server has. Edges ask the upstreams that they do not follow, and
 	// the one that they follow when it is silent.
-	Look(context.Context, *LookRequest) (*LookResponse, error)
+	Look(context.Context, *feedpb.LookRequest) (*feedpb.LookResponse, error)
 	mustEmbedUnimplementedFeedServer()
 }
 
@@ -92,10 +92,10 @@ type FeedServer interface {
 // pointer dereference when methods are called.
 type UnimplementedFeedServer struct{}
 
-func (UnimplementedFeedServer) Follow(grpc.BidiStreamingServer[EdgeMessage, ControlMessage]) error {
+func (UnimplementedFeedServer) Follow(grpc.BidiStreamingServer[feedpb.EdgeMessage, feedpb.ControlMessage]) error {
 	return status.Error(codes.Unimplemented, "method Follow not implemented")
 }
-func (UnimplementedFeedServer) Look(context.Context, *LookRequest) (*LookResponse, error) {
+func (UnimplementedFeedServer) Look(context.Context, *feedpb.LookRequest) (*feedpb.LookResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Look not implemented")
 }
 func (UnimplementedFeedServer) mustEmbedUnimplementedFeedServer() {}
@@ -120,14 +120,14 @@ func RegisterFeedServer(s grpc.ServiceRegistrar, srv FeedServer) {
 }
 
 func _Feed_Follow_Handler(srv interface{}, stream grpc.ServerStream) error {
-	return srv.(FeedServer).Follow(&grpc.GenericServerStream[EdgeMessage, ControlMessage]{ServerStream: stream})
+	return srv.(FeedServer).Follow(&grpc.GenericServerStream[feedpb.EdgeMessage, feedpb.ControlMessage]{ServerStream: stream})
 }
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type Feed_FollowServer = grpc.BidiStreamingServer[EdgeMessage, ControlMessage]
+type Feed_FollowServer = grpc.BidiStreamingServer[feedpb.EdgeMessage, feedpb.ControlMessage]
 
 func _Feed_Look_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(LookRequest)
+	in := new(feedpb.LookRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func _Feed_Look_Handler(srv interface{}, ctx context.Context, dec func(interface
 		FullMethod: Feed_Look_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FeedServer).Look(ctx, req.(*LookRequest))
+		return srv.(FeedServer).Look(ctx, req.(*feedpb.LookRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -164,5 +164,5 @@ var Feed_ServiceDesc = grpc.ServiceDesc{
 			ClientStreams: true,
 		},
 	},
-	Metadata: "protocol/feed/feedpb/feed.proto",
+	Metadata: "protocol/feed/feedrpc/service.proto",
 }

@@ -1,4 +1,4 @@
-package feed
+package explain
 
 // How a visit's target was chosen.
 const (
