@@ -6,24 +6,25 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"suodi/control/protocol/link"
+	counted "suodi/edge/click"
 	"suodi/edge/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )
 
 // uncounted is the outcome of visits that are not clicks.
-const uncounted clicks.Outcome = 0xff
+const uncounted counted.Outcome = 0xff
 
 // outcomes maps answers to the outcomes of clicks.
-var outcomes = func() (o [answers]clicks.Outcome) {
+var outcomes = func() (o [answers]counted.Outcome) {
 	for a := range o {
 		o[a] = uncounted
 	}
-	for a, outcome := range map[answer]clicks.Outcome{
-		answerRedirected: clicks.Redirected, answerOffered: clicks.Redirected, answerCard: clicks.Redirected, answerGroup: clicks.Redirected, answerLinks: clicks.Redirected, answerRoot: clicks.Redirected,
-		answerGuided: clicks.Guided, answerRefused: clicks.Refused, answerBlocked: clicks.Refused, answerCircular: clicks.Refused,
-		answerNotFound: clicks.NotFound, answerExpired: clicks.Ended, answerPassword: clicks.Asked,
-		answerPaused: clicks.Withheld, answerBanned: clicks.Withheld, answerCountdown: clicks.Withheld,
+	for a, outcome := range map[answer]counted.Outcome{
+		answerRedirected: counted.Redirected, answerOffered: counted.Redirected, answerCard: counted.Redirected, answerGroup: counted.Redirected, answerLinks: counted.Redirected, answerRoot: counted.Redirected,
+		answerGuided: counted.Guided, answerRefused: counted.Refused, answerBlocked: counted.Refused, answerCircular: counted.Refused,
+		answerNotFound: counted.NotFound, answerExpired: counted.Ended, answerPassword: counted.Asked,
+		answerPaused: counted.Withheld, answerBanned: counted.Withheld, answerCountdown: counted.Withheld,
 	} {
 		o[a] = outcome
 	}
@@ -93,17 +94,17 @@ func (v *visitState) recordClick() {
 }
 
 // describeClick returns the visit as a click. Its id and what is recorded say the same about bots.
-func (v *visitState) describeClick(outcome clicks.Outcome, status int, key []byte) clicks.Click {
+func (v *visitState) describeClick(outcome counted.Outcome, status int, key []byte) clicks.Click {
 	facts := &v.slot.Visit
 	click := clicks.Click{
 		Time: v.server.clock.at(v.ctx.Time()).Unix(), Address: v.client().As16(), Status: uint16(status), Outcome: outcome,
 		Platform: facts.Platform, OS: facts.OS, Device: facts.Device, Bot: visit.BotReason(facts.BotReason),
 		Key: key, UserAgent: v.evidence.UserAgent, Referrer: v.claims.referrer, Language: v.claims.language, Query: v.clickQuery(),
 	}
-	if outcome == clicks.Redirected && v.answer != answerRoot {
+	if outcome == counted.Redirected && v.answer != answerRoot {
 		click.Route, click.Share = uint8(v.routeNumber), uint8(v.share+1)
 		if v.outcome.Action == abi.Route {
-			click.Route = clicks.RouteByFilter
+			click.Route = counted.RouteByFilter
 		}
 	}
 	if click.Bot == visit.NotABot && v.followsLink() {

@@ -8,6 +8,7 @@ import (
 
 	"suodi/edge/limit"
 	"suodi/edge/page"
+	"suodi/edge/rate"
 )
 
 // client returns the visitor's address: the peer's or, if that is a trusted
@@ -103,15 +104,15 @@ func text(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // rates are the limits on visits per second; nil is none.
 type rates struct {
-	total, perAddress *limit.Rate
+	total, perAddress *rate.Limiter
 }
 
 func newRates(config Config) (r rates) {
 	if config.Rate > 0 {
-		r.total = limit.NewRate(config.Rate, int(2*config.Rate), 1)
+		r.total = rate.NewLimiter(config.Rate, int(2*config.Rate), 1)
 	}
 	if config.RatePerAddress > 0 {
-		r.perAddress = limit.NewRate(config.RatePerAddress, int(2*config.RatePerAddress), 1<<16)
+		r.perAddress = rate.NewLimiter(config.RatePerAddress, int(2*config.RatePerAddress), 1<<16)
 	}
 	return r
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"suodi/control/protocol/link"
-	"suodi/edge/clicks"
+	counted "suodi/edge/click"
 )
 
 // groupKey is the query key of the requests that a live code's page makes:
@@ -91,10 +91,10 @@ func (g *groupVisit) read() {
 				topic = ask
 			}
 			chosen = parseGroup(topic)
-		case clicks.PlacementKey:
+		case counted.PlacementKey:
 			poster, _ = url.QueryUnescape(string(value)) // empty if it is malformed
 		}
-		if name := string(p.name()); (name == clicks.PlacementKey || name == "utm_source") && len(source)+len(p.param) < maxKept {
+		if name := string(p.name()); (name == counted.PlacementKey || name == "utm_source") && len(source)+len(p.param) < maxKept {
 			source = append(append(source, '&'), p.param...)
 		}
 	}
@@ -120,7 +120,7 @@ func (g *groupVisit) read() {
 	}
 	if g.branch {
 		g.topic = topicOf([]byte(poster))
-		g.pass = append(g.pass, "&"+clicks.PlacementKey+"="+url.QueryEscape(poster)...)
+		g.pass = append(g.pass, "&"+counted.PlacementKey+"="+url.QueryEscape(poster)...)
 	} else {
 		g.pass = append(g.pass, source...)
 	}

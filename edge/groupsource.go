@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"suodi/edge/clicks"
+	counted "suodi/edge/click"
 )
 
 // shownCookie contains the group that the visitor was last shown on the domain, escaped and in
@@ -26,11 +26,11 @@ func (g *groupVisit) rememberShown(id uint32) {
 // shown if both fit: a query that long has a source of its own. Visits to the live code's page
 // do not come from a group.
 func (v *visitState) clickQuery() []byte {
-	more := len(clicks.ShownKey) + len(v.claims.shown) + len("=&")
-	if len(v.claims.shown) == 0 || v.answer == answerGroup || more+len(v.query) > clicks.MaxQuery {
+	more := len(counted.ShownKey) + len(v.claims.shown) + len("=&")
+	if len(v.claims.shown) == 0 || v.answer == answerGroup || more+len(v.query) > counted.MaxQuery {
 		return v.query
 	}
-	v.clickBuf = append(append(v.clickBuf[:0], clicks.ShownKey+"="...), v.claims.shown...)
+	v.clickBuf = append(append(v.clickBuf[:0], counted.ShownKey+"="...), v.claims.shown...)
 	if len(v.query) > 0 {
 		v.clickBuf = append(append(v.clickBuf, '&'), v.query...)
 	}

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"suodi/control/protocol/link"
-	"suodi/edge/clicks"
+	counted "suodi/edge/click"
 	"suodi/edge/page"
 	"suodi/wasm/abi"
 )
@@ -30,7 +30,7 @@ func (v *visitState) showLinkPage() bool {
 		if string(q.name()) == buttonKey {
 			_, id, _ := bytes.Cut(q.param, []byte{'='})
 			asked = parseGroup(id)
-		} else if clicks.Reads(q.name()) && len(kept)+len("&")+len(q.param) <= maxKept {
+		} else if counted.Reads(q.name()) && len(kept)+len("&")+len(q.param) <= maxKept {
 			kept = append(append(kept, '&'), q.param...)
 		}
 	}
@@ -63,7 +63,7 @@ func buttonQuery(id int) string { return "?" + buttonKey + "=" + strconv.Itoa(id
 
 // followButton leads to a button's address, or shows it to a preview.
 func (v *visitState) followButton(b *link.ButtonReader) bool {
-	v.routeNumber, v.share = clicks.RouteByButton, int(b.ID)-1
+	v.routeNumber, v.share = counted.RouteByButton, int(b.ID)-1
 	with := forwarding{utm: v.withClickID(v.record.UTM())}
 	v.built = with.append(v.built[:0], v.fillSource(b.URL))
 	v.target = v.built

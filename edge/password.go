@@ -18,8 +18,8 @@ import (
 	"golang.org/x/crypto/argon2"
 
 	"suodi/control/protocol/link"
-	"suodi/edge/limit"
 	"suodi/edge/page"
+	"suodi/edge/rate"
 )
 
 // Limits of password attempts, and how long a correct password is remembered.
@@ -36,7 +36,7 @@ const (
 type passwords struct {
 	turn    chan struct{} // holds one while a password is checked
 	waiting atomic.Int32
-	wrong   *limit.Rate
+	wrong   *rate.Limiter
 	seed    maphash.Seed
 	key     [32]byte // signs cookies while the fleet's secret is unknown
 }
@@ -44,7 +44,7 @@ type passwords struct {
 func newPasswords() *passwords {
 	p := &passwords{
 		turn: make(chan struct{}, 1), seed: maphash.MakeSeed(),
-		wrong: limit.NewRate(1/passwordInterval.Seconds(), passwordTries, 1<<14),
+		wrong: rate.NewLimiter(1/passwordInterval.Seconds(), passwordTries, 1<<14),
 	}
 	_, _ = rand.Read(p.key[:]) // never fails
 	return p

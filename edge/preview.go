@@ -6,7 +6,7 @@ import (
 
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/safety"
-	"suodi/edge/clicks"
+	counted "suodi/edge/click"
 	"suodi/edge/page"
 )
 
@@ -20,7 +20,7 @@ func (v *visitState) showPreview() bool {
 	}
 	path, _, _ := strings.Cut(string(v.ctx.Request.Header.RequestURI()), "?")
 	data := page.Data{Lang: v.lang(), ShortURL: v.domain.baseURL + withoutPlus(path)}
-	if v.routeNumber == clicks.RouteByButton {
+	if v.routeNumber == counted.RouteByButton {
 		data.ShortURL += buttonQuery(v.share + 1)
 	}
 	if v.domain.guestURL != "" {

@@ -16,6 +16,7 @@ import (
 	"suodi/control/lib/await"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/identity"
 	"suodi/control/protocol/identity/rpc"
 	"suodi/control/protocol/link"
@@ -105,7 +106,7 @@ func TestClusterRelayWithCertificates(t *testing.T) {
 	conn, err := grpc.NewClient("passthrough:///"+relay.RelayAddress(), grpc.WithTransportCredentials(rpc.Client(edgeKeys, identity.ProtocolFeed, identity.Relay)))
 	check(t, err)
 	defer func() { _ = conn.Close() }()
-	stream, err := feedpb.NewFeedClient(conn).Follow(ctx, grpc.WaitForReady(true)) // a busy machine may be late with a handshake
+	stream, err := feedrpc.NewFeedClient(conn).Follow(ctx, grpc.WaitForReady(true)) // a busy machine may be late with a handshake
 	check(t, err)
 	check(t, stream.Send(&feedpb.EdgeMessage{Message: &feedpb.EdgeMessage_Hello{Hello: &feedpb.Hello{
 		EdgeId: "e2", RecordFormats: []uint32{link.RecordFormat}, Frames: true, Buckets: feed.Buckets,

@@ -9,6 +9,7 @@ import (
 
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/feed/feedrpc"
 	"suodi/control/protocol/link"
 	"suodi/edge"
 )
@@ -16,7 +17,7 @@ import (
 // slowUpstream sends part of a snapshot on its first connection, nothing on the
 // second and the rest on the third.
 type slowUpstream struct {
-	feedpb.UnimplementedFeedServer
+	feedrpc.UnimplementedFeedServer
 	hellos chan *feedpb.Hello
 	acks   chan link.Revision
 
@@ -78,7 +79,7 @@ func TestClusterSnapshotResumesAfterRestart(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	check(t, err)
 	server := grpc.NewServer()
-	feedpb.RegisterFeedServer(server, upstream)
+	feedrpc.RegisterFeedServer(server, upstream)
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) }) // until it is stopped
 	t.Cleanup(func() { server.Stop(); serving.Wait() })

@@ -15,8 +15,9 @@ import (
 
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/sales"
+	counted "suodi/edge/click"
 	"suodi/edge/clicks"
-	"suodi/edge/limit"
+	"suodi/edge/rate"
 )
 
 // Shops report sales at these paths of a short domain: browsers and ad networks at the first, and the script
@@ -58,11 +59,11 @@ func (v *visitState) answerSale(path []byte) (answered bool) {
 
 // orderLimits bound how many unconfirmed orders a click and an address report: a click's id can be copied, and new ones
 // come with each visit. Ad networks report many orders from one address.
-type orderLimits struct{ click, address *limit.Rate }
+type orderLimits struct{ click, address *rate.Limiter }
 
 func newOrderLimits() orderLimits {
 	const atOnce, perHour, perSecond, known = 20, 1, 10, 1 << 14
-	return orderLimits{limit.NewRate(perHour/time.Hour.Seconds(), atOnce, known), limit.NewRate(perSecond, 60*perSecond, known)}
+	return orderLimits{rate.NewLimiter(perHour/time.Hour.Seconds(), atOnce, known), rate.NewLimiter(perSecond, 60*perSecond, known)}
 }
 
 // check counts an order of a click, whose id is valid: it begins with random bytes. If it refuses the order, wait is when
@@ -131,8 +132,8 @@ func (v *visitState) withClickID(utm []byte) []byte {
 		return utm
 	}
 	if keys := v.server.keys.Load(); keys != nil && v.trace == nil && !v.preview {
-		click := v.describeClick(clicks.Redirected, v.record.Status(), v.key)
-		if id, err := click.Origin(clickSite{v.server}).Seal(keys.click); err == nil {
+		click := v.describeClick(counted.Redirected, v.record.Status(), v.key)
+		if id, err := clicks.Origin(&click, clickSite{v.server}).Seal(keys.click); err == nil {
 			return append(bytes.Clone(utm), id...)
 		}
 	}

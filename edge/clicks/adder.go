@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"suodi/control/protocol/clicks"
+	"suodi/edge/click"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
 )
@@ -108,7 +109,7 @@ func (a *adder) sums() (n int) {
 }
 
 // add adds a click that was read from a segment.
-func (a *adder) add(c *Click, from *segment) {
+func (a *adder) add(c *storedClick, from *segment) {
 	name, slug, found := bytes.Cut(c.Key, []byte{0})
 	if !found || len(name) == 0 || a.site.Uncounted(c.Address) {
 		return
@@ -119,8 +120,8 @@ func (a *adder) add(c *Click, from *segment) {
 		visitor = visitorOf(at.day.key, c.Address, agent)
 	}
 	t := traits{
-		attribution: a.attributionOf(c), day: at.day.number, hour: uint8(at.hour), browser: agent.browser, country: place.country, region: place.region,
-		status: uint32(c.Status), missing: c.Outcome == NotFound, bot: c.Bot, platform: c.Platform, os: c.OS, device: c.Device, route: c.Route, share: c.Share,
+		attribution: a.attributionOf(&c.Click), day: at.day.number, hour: uint8(at.hour), browser: agent.browser, country: place.country, region: place.region,
+		status: uint32(c.Status), missing: c.Outcome == click.NotFound, bot: c.Bot, platform: c.Platform, os: c.OS, device: c.Device, route: c.Route, share: c.Share,
 	}
 	number, found := a.numbers[t]
 	if !found {
@@ -141,9 +142,9 @@ func (a *adder) add(c *Click, from *segment) {
 	} else {
 		visited.people++
 		g.subject.visitors.Add(visitor)
-		if a.visited != nil && c.Outcome != NotFound {
+		if a.visited != nil && c.Outcome != click.NotFound {
 			if number := a.site.Customer(c.Query); number != 0 {
-				a.visited(number, c)
+				a.visited(number, &c.Click)
 			}
 		}
 	}
@@ -213,9 +214,9 @@ func deviceName(device abi.Device) string {
 // routeName names what chose the destination; empty: the link's own destination.
 func routeName(route, share uint8) string {
 	switch {
-	case route == RouteByFilter:
+	case route == click.RouteByFilter:
 		return "filter"
-	case route == RouteByButton:
+	case route == click.RouteByButton:
 		return "button-" + strconv.Itoa(int(share))
 	case route > 0:
 		return "route-" + strconv.Itoa(int(route))

@@ -25,7 +25,7 @@ type collector struct {
 	at      uint64     // offset of the next click
 	number  uint64     // of the next click
 	first   uint64     // number of the segment's first click
-	click   Click      // the last one read
+	click storedClick      // the last one read
 	read    []*segment // fully read, but needed until the window ends
 	begun   time.Time  // when the window began
 	ends    time.Time  // when the window ends
@@ -195,7 +195,7 @@ func (c *collector) addSome() (more bool) {
 }
 
 // next reads the next click; it returns false when there is none yet.
-func (c *collector) next(click *Click) bool {
+func (c *collector) next(click *storedClick) bool {
 	for {
 		s := c.segment
 		var next uint64

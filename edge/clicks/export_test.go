@@ -25,10 +25,10 @@ func (s *shipper) abandon(own *spool) (err error) {
 // Tear writes part of a click, like a visit that is interrupted.
 func (r *Recorder) Tear(c *Click, length int) {
 	s := r.active.Load()
-	size := uint64(c.size(len(c.UserAgent)))
+	size := uint64(recordSize(c, len(c.UserAgent)))
 	at := (s.tail.Add(size) - size) & tailMask
 	whole := make([]byte, size)
-	c.put(whole, s.seed, 0)
+	putRecord(c, whole, s.seed, 0)
 	copy(s.data[at+offSum:at+size], whole[offSum:max(offSum, min(length, int(size)))])
 }
 
@@ -40,7 +40,7 @@ type Adder struct {
 
 func NewAdder(site Site) Adder { return Adder{newAdder(site, pause), &segment{}} }
 
-func (a Adder) Add(c *Click) { a.adder.add(c, a.segment) }
+func (a Adder) Add(c *Click) { a.adder.add(&storedClick{Click: *c}, a.segment) }
 
 // Written is a segment with clicks.
 type Written struct{ segment *segment }
@@ -49,14 +49,14 @@ type Written struct{ segment *segment }
 func Write(visit func(record func(*Click))) (w Written, err error) {
 	w.segment, err = newMemorySegment(1, maxSegmentSize)
 	if err == nil {
-		visit(func(c *Click) { c.bound(); w.segment.write(c) })
+		visit(func(c *Click) { c.Truncate(); w.segment.write(c) })
 	}
 	return w, err
 }
 
 // AddAll aggregates the clicks of a segment as the collector does, and returns their number.
 func (a Adder) AddAll(w Written) (n int) {
-	var c Click
+	var c storedClick
 	for at := w.segment.read(segmentHead, &c); at != 0; at = w.segment.read(at, &c) {
 		a.adder.add(&c, w.segment)
 		n++
@@ -72,14 +72,17 @@ func Ready(r *Recorder) { populate(r.active.Load().data) }
 
 // Encode returns a click's record, with seed 0.
 func Encode(c *Click) []byte {
-	b := make([]byte, c.size(len(c.UserAgent)))
-	c.put(b, 0, 0)
+	b := make([]byte, recordSize(c, len(c.UserAgent)))
+	putRecord(c, b, 0, 0)
 	binary.LittleEndian.PutUint32(b, uint32(len(b)))
 	return b
 }
 
+// StoredClick exports storedClick.
+type StoredClick = storedClick
+
 // Decode decodes a record.
-func Decode(b []byte, c *Click) bool {
+func Decode(b []byte, c *StoredClick) bool {
 	return len(b) >= offTexts && isWhole(b, 0) && c.get(b)
 }
 
@@ -134,7 +137,7 @@ func (r *Recorder) Pause() (unsafe uint64) {
 // VisitorOf returns the hash of a click's visitor.
 func VisitorOf(site Site, c *Click) uint32 {
 	v, texts := newVisitors(site), newTexts()
-	return visitorOf(site.VisitorKey(0), c.Address, v.agent(c, &segment{}, &texts))
+	return visitorOf(site.VisitorKey(0), c.Address, v.agent(&storedClick{Click: *c}, &segment{}, &texts))
 }
 
 // Unreadable merges windows with the given sums. It returns the number of the window that cannot be

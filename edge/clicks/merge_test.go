@@ -10,6 +10,7 @@ import (
 	"time"
 
 	shared "suodi/control/protocol/clicks"
+	"suodi/edge/click"
 	"suodi/edge/clicks"
 )
 
@@ -116,7 +117,7 @@ func TestPartsOfWindow(t *testing.T) {
 		synctest.Wait()
 		begun := to.sent()
 		long := person("")
-		long.Query = bytes.Repeat([]byte{'x'}, clicks.MaxQuery)
+		long.Query = bytes.Repeat([]byte{'x'}, click.MaxQuery)
 		for i := range visits {
 			long.Key, long.UserAgent = fmt.Appendf(long.Key[:0], "go.example\x00%d", i%links), fmt.Appendf(long.UserAgent[:0], "%0500d", i)
 			r.Record(long)

@@ -8,8 +8,8 @@ import (
 )
 
 // Origin returns what a click counts for, which its id carries to the destination.
-func (c *Click) Origin(site Site) *clicks.Origin {
-	c.bound()
+func Origin(c *Click, site Site) *clicks.Origin {
+	c.Truncate()
 	domain, slug, _ := bytes.Cut(c.Key, []byte{0})
 	o := &clicks.Origin{At: c.Time, Link: link.Key{Domain: link.Domain(domain), Slug: link.Slug(slug)}}
 	if country, region := site.Place(c.Address); country != [2]byte{'Z', 'Z'} {

@@ -157,7 +157,7 @@ func (r *Recorder) OpensMany(c *Click) bool { return r.bursts.has(c) }
 
 // Record counts a click. It neither waits nor allocates.
 func (r *Recorder) Record(c *Click) {
-	c.bound()
+	c.Truncate()
 	for {
 		s := r.active.Load()
 		switch s.write(c) {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	shared "suodi/control/protocol/clicks"
+	"suodi/edge/click"
 	"suodi/edge/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
@@ -204,7 +205,7 @@ func TestRecorder(t *testing.T) {
 		left.Address[15] = 99
 		r.Record(left)
 		missing := person("nowhere")
-		missing.Outcome, missing.Status = clicks.NotFound, 404
+		missing.Outcome, missing.Status = click.NotFound, 404
 		r.Record(missing)
 		time.Sleep(3 * time.Second)
 		synctest.Wait()

@@ -165,7 +165,7 @@ func (s *segment) write(c *Click) (result writeResult) {
 	if entry := known.Load(); entry>>agentShift == hash>>agentShift {
 		length, agentAt = 0, uint32(entry&(1<<agentShift-1))*8
 	}
-	size := uint64(c.size(length))
+	size := uint64(recordSize(c, length))
 	claim := 1<<tailBits | size
 	tail := s.tail.Add(claim) - claim
 	at := tail & tailMask
@@ -176,7 +176,7 @@ func (s *segment) write(c *Click) (result writeResult) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer s.recoverFault(&result)
 	b := s.data[at : at+size : at+size]
-	c.put(b, s.seed, agentAt)
+	putRecord(c, b, s.seed, agentAt)
 	atomic.StoreUint32(s.length(at), uint32(size))
 	if agentAt == 0 {
 		known.Store(hash>>agentShift<<agentShift | at/8)
@@ -223,7 +223,7 @@ func (s *segment) fail() {
 // read reads the click at an offset while others are written, and returns the offset of the
 // next one; 0: none yet. At the end of a segment that is not full, read is called again
 // with the same offset. A record with a length is complete, unless the disk has failed.
-func (s *segment) read(at uint64, c *Click) (next uint64) {
+func (s *segment) read(at uint64, c *storedClick) (next uint64) {
 	if at >= s.end.Load() || at+offTexts > uint64(len(s.data)) {
 		return 0
 	}
@@ -235,12 +235,12 @@ func (s *segment) read(at uint64, c *Click) (next uint64) {
 }
 
 // getWhole is get for a record that may be torn or damaged: it verifies the checksum.
-func (s *segment) getWhole(at, size uint64, c *Click) bool {
+func (s *segment) getWhole(at, size uint64, c *storedClick) bool {
 	return s.get(at, size, c) && isWhole(s.data[at:at+size], s.seed)
 }
 
 // get reads the click at an offset. The size may be invalid.
-func (s *segment) get(at, size uint64, c *Click) bool {
+func (s *segment) get(at, size uint64, c *storedClick) bool {
 	if size < offTexts || size > maxRecord || size%8 != 0 || at+size > uint64(len(s.data)) || !c.get(s.data[at:at+size]) {
 		return false
 	}
@@ -252,12 +252,12 @@ func (s *segment) get(at, size uint64, c *Click) bool {
 
 // agent returns the user agent of a click that was read; none if it refers to a damaged
 // record.
-func (s *segment) agent(c *Click) []byte {
+func (s *segment) agent(c *storedClick) []byte {
 	at := uint64(c.agentAt)
 	if len(c.UserAgent) > 0 || at < segmentHead || at+offTexts > uint64(len(s.data)) {
 		return c.UserAgent
 	}
-	var first Click
+	var first storedClick
 	if !s.getWhole(at, uint64(atomic.LoadUint32(s.length(at))), &first) {
 		return nil
 	}
@@ -266,7 +266,7 @@ func (s *segment) agent(c *Click) []byte {
 
 // find is read for a segment that is no longer written to: it skips records that a killed
 // process or a disk failure left incomplete. 0: no more clicks.
-func (s *segment) find(at uint64, c *Click) (next uint64) {
+func (s *segment) find(at uint64, c *storedClick) (next uint64) {
 	for ; at+offTexts <= uint64(len(s.data)); at += 8 {
 		size := uint64(binary.LittleEndian.Uint32(s.data[at:]))
 		if size != 0 && s.getWhole(at, size, c) {

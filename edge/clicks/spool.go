@@ -213,7 +213,7 @@ func (s *spool) aggregateSegments(site Site, logger *slog.Logger) (lost uint64) 
 			s.end = max(s.end, number)
 		}
 		s.end = max(s.end, segment.counted())
-		var click Click
+		var click storedClick
 		for at := segment.find(segmentHead, &click); at != 0; at = segment.find(at, &click) {
 			if number >= s.end {
 				adder.add(&click, segment)

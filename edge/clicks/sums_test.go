@@ -11,6 +11,7 @@ import (
 
 	shared "suodi/control/protocol/clicks"
 	"suodi/control/protocol/link"
+	"suodi/edge/click"
 	"suodi/edge/clicks"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
@@ -60,7 +61,7 @@ func TestSums(t *testing.T) {
 			v[shared.Bot] = c.Bot.String()
 		}
 		if one.Missing {
-			c.Outcome = clicks.NotFound
+			c.Outcome = click.NotFound
 		}
 		binary.BigEndian.PutUint16(c.Address[14:], uint16(random.IntN(90)))
 		one.Visitor = clicks.VisitorOf(site{}, c)

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"slices"
 
-	"suodi/control/protocol/clicks"
+	"suodi/edge/click"
 	"suodi/wasm/visit"
 )
 
@@ -88,29 +88,8 @@ func referrerHost(dst, referrer []byte) []byte {
 	return bytes.TrimPrefix(dst, []byte("www."))
 }
 
-// Query keys that name the source of a click. WeChat and others add from when a link is shared.
-const (
-	campaignKey = "utm_campaign"
-	sourceKey   = "utm_source"
-	fromKey     = "from"
-	// scanned is the prefix of sources that are named by QR codes.
-	scanned = "qr:"
-)
-
-// PlacementKey is the query key of the placement of a QR code, see package qr.
-const PlacementKey = "_s"
-
-// ShownKey is the query key by which edges add the group that the visitor was shown.
-const ShownKey = "_shown"
-
-// Reads reports whether clicks read a parameter of the visitor's query.
-func Reads(name []byte) bool {
-	switch string(name) {
-	case campaignKey, sourceKey, fromKey, PlacementKey, clicks.OwnParameter:
-		return true
-	}
-	return false
-}
+// scanned is the prefix of sources that are named by QR codes.
+const scanned = "qr:"
 
 // passedOn are the values of from that WeChat adds when a link is shared: they name no
 // group.
@@ -124,15 +103,15 @@ func readQuery(query []byte) (campaign, source, group string) {
 		name, value, _ := bytes.Cut(param, []byte{'='})
 		var to *string
 		switch string(name) {
-		case campaignKey:
+		case click.CampaignKey:
 			to = &campaign
-		case sourceKey:
+		case click.SourceKey:
 			to = &source
-		case fromKey:
+		case click.FromKey:
 			to = &from
-		case PlacementKey:
+		case click.PlacementKey:
 			to = &code
-		case ShownKey:
+		case click.ShownKey:
 			to = &group
 		default:
 			continue

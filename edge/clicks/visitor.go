@@ -40,7 +40,7 @@ func newVisitors(site Site) visitors {
 }
 
 // agent returns the agent of a click.
-func (v *visitors) agent(c *Click, from *segment, texts *texts) *agent {
+func (v *visitors) agent(c *storedClick, from *segment, texts *texts) *agent {
 	at := from.number<<32 | uint64(c.agentAt)
 	recent := &v.recent[at/8%uint64(len(v.recent))]
 	if recent.at == at && recent.agent != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	shared "suodi/control/protocol/clicks"
+	"suodi/edge/click"
 	"suodi/edge/clicks"
 	"suodi/wasm/visit"
 )
@@ -60,17 +61,17 @@ func TestWaiting(t *testing.T) {
 			return sums
 		}
 		for range 2000 {
-			click := person(fmt.Sprint(random.IntN(300)))
-			click.Address[13] = byte(random.IntN(50))
+			one := person(fmt.Sprint(random.IntN(300)))
+			one.Address[13] = byte(random.IntN(50))
 			switch random.IntN(6) {
 			case 0:
-				click.Outcome, click.Status = clicks.NotFound, 404
+				one.Outcome, one.Status = click.NotFound, 404
 			case 1:
-				click.Bot = visit.InCatalog
+				one.Bot = visit.InCatalog
 			case 2:
-				click.Query = nil
+				one.Query = nil
 			}
-			r.Record(click)
+			r.Record(one)
 		}
 		time.Sleep(2 * time.Second)
 		synctest.Wait()

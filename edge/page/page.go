@@ -1,9 +1,6 @@
 package page
 
-import (
-	"net/http"
-	"time"
-)
+import "time"
 
 // Kind is which page to show.
 type Kind uint8
@@ -72,31 +69,32 @@ func (k Kind) String() string {
 	return "unknown"
 }
 
+// statuses are the HTTP statuses of the pages. They are numbers because this package must not link net/http.
 var statuses = [kinds]int{
-	Guide:       http.StatusOK,
-	Refused:     http.StatusForbidden,
-	NotFound:    http.StatusNotFound,
-	Paused:      http.StatusNotFound,
-	Expired:     http.StatusGone,
-	Banned:      http.StatusUnavailableForLegalReasons,
-	Blocked:     http.StatusForbidden,
-	Circular:    http.StatusNotFound,
-	Unavailable: http.StatusServiceUnavailable,
-	BadRequest:  http.StatusBadRequest,
-	Root:        http.StatusNotFound,
-	TooMany:     http.StatusTooManyRequests,
-	Countdown:   http.StatusOK,
-	Password:    http.StatusOK,
-	Throttled:   http.StatusTooManyRequests,
-	Uncounted:   http.StatusOK,
-	Counted:     http.StatusOK,
-	Preview:     http.StatusOK,
-	Open:        http.StatusOK,
-	Launch:      http.StatusOK,
-	Live:        http.StatusOK,
-	Closed:      http.StatusOK,
-	Links:       http.StatusOK,
-	Card:        http.StatusOK,
+	Guide:       200,
+	Refused:     403,
+	NotFound:    404,
+	Paused:      404,
+	Expired:     410,
+	Banned:      451,
+	Blocked:     403,
+	Circular:    404,
+	Unavailable: 503,
+	BadRequest:  400,
+	Root:        404,
+	TooMany:     429,
+	Countdown:   200,
+	Password:    200,
+	Throttled:   429,
+	Uncounted:   200,
+	Counted:     200,
+	Preview:     200,
+	Open:        200,
+	Launch:      200,
+	Live:        200,
+	Closed:      200,
+	Links:       200,
+	Card:        200,
 }
 
 // Status returns the HTTP status of a page. BadRequest gives 400; the page's texts also

@@ -1,4 +1,13 @@
-package limit
+// Package rate limits how often each address may do something. It must know nothing of sockets, HTTP or links: it
+// only allows or refuses.
+//
+// An IPv4 address counts individually, an IPv6 address by its first 64 bits, because whoever has one address of such
+// a network has all of them.
+//
+// Rates are kept in a table of fixed size. If more addresses are active than it holds, those furthest below their
+// limit are evicted, which resets them: a flood from many addresses cannot be stopped by a limit per address, and no
+// address is refused because of others. Checks take no lock and do not allocate.
+package rate
 
 import (
 	"encoding/binary"
@@ -9,10 +18,10 @@ import (
 	"time"
 )
 
-// Rate limits how often each address may send requests. It is the generic cell
+// Limiter limits how often each address may send requests. It is the generic cell
 // rate algorithm (ITU-T I.371): it stores when the address would have its full
 // burst again if it sent no more requests.
-type Rate struct {
+type Limiter struct {
 	interval int64 // nanoseconds between two requests at the limit
 	slack    int64 // how far rest may be ahead of now: the burst
 	seed     maphash.Seed
@@ -30,19 +39,19 @@ const ways = 4
 
 type cell struct {
 	key  atomic.Uint64 // hash of the address, never 0
-	rest atomic.Int64  // nanoseconds since Rate.begun
+	rest atomic.Int64  // nanoseconds since Limiter.begun
 }
 
-// MaxAddresses is the most addresses that a Rate can hold.
+// MaxAddresses is the most addresses that a Limiter can hold.
 const MaxAddresses = 1 << 22
 
-// NewRate allows perSecond requests per second and address, with bursts of burst
+// NewLimiter allows perSecond requests per second and address, with bursts of burst
 // requests. It holds at least the given number of addresses, 16 bytes each.
-func NewRate(perSecond float64, burst, addresses int) *Rate {
+func NewLimiter(perSecond float64, burst, addresses int) *Limiter {
 	addresses = min(max(addresses, 1024), MaxAddresses)
 	n := 1 << bits.Len(uint(addresses/ways-1))
 	interval := max(int64(float64(time.Second)/perSecond), 1)
-	return &Rate{
+	return &Limiter{
 		interval: interval, slack: interval * int64(max(burst, 1)-1),
 		seed: maphash.MakeSeed(), begun: time.Now(), sets: make([]set, n), mask: uint64(n - 1),
 	}
@@ -50,12 +59,12 @@ func NewRate(perSecond float64, burst, addresses int) *Rate {
 
 // Allow counts a request and reports whether it is allowed; if not, wait is when
 // the next one may be.
-func (r *Rate) Allow(address netip.Addr, now time.Time) (wait time.Duration, ok bool) {
+func (r *Limiter) Allow(address netip.Addr, now time.Time) (wait time.Duration, ok bool) {
 	return r.AllowKey(r.hash(address), now)
 }
 
 // Peek returns what AllowKey would, without counting a request.
-func (r *Rate) Peek(key uint64, now time.Time) (wait time.Duration, ok bool) {
+func (r *Limiter) Peek(key uint64, now time.Time) (wait time.Duration, ok bool) {
 	key |= 1
 	s, at := &r.sets[key>>32&r.mask], r.at(now)
 	for i := range s.cells {
@@ -70,7 +79,7 @@ func (r *Rate) Peek(key uint64, now time.Time) (wait time.Duration, ok bool) {
 
 // AllowKey is Allow for keys other than addresses. The key is a hash that others
 // cannot predict.
-func (r *Rate) AllowKey(key uint64, now time.Time) (wait time.Duration, ok bool) {
+func (r *Limiter) AllowKey(key uint64, now time.Time) (wait time.Duration, ok bool) {
 	key |= 1
 	s := &r.sets[key>>32&r.mask]
 	at := r.at(now)
@@ -89,7 +98,7 @@ func (r *Rate) AllowKey(key uint64, now time.Time) (wait time.Duration, ok bool)
 
 // at converts a time to rest's time scale, by the monotonic clock if now has its
 // reading.
-func (r *Rate) at(now time.Time) int64 { return int64(now.Sub(r.begun)) }
+func (r *Limiter) at(now time.Time) int64 { return int64(now.Sub(r.begun)) }
 
 // find returns the cell of an address, replacing the address nearest to rest if
 // it has none. A goroutine that was delayed does not overwrite what was counted
@@ -120,7 +129,7 @@ func (s *set) find(key uint64, now int64) *cell {
 	}
 }
 
-func (r *Rate) hash(address netip.Addr) uint64 {
+func (r *Limiter) hash(address netip.Addr) uint64 {
 	var b [8]byte
 	if address.Is4() || address.Is4In6() {
 		v4 := address.As4()
