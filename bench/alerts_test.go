@@ -100,7 +100,7 @@ func (w *watch) fires(while func(), wanted ...string) {
 	w.since = time.Now()
 }
 
-// TestClusterAlerts causes each alert in a cluster, and ends it as OPERATIONS.md says. What can be wrong at the same
+// TestClusterAlerts causes each alert in a cluster, and ends it as the manual says. What can be wrong at the same
 // time is: first all that needs a leader to be noticed, then the loss of the leader.
 func TestClusterAlerts(t *testing.T) {
 	t.Parallel()

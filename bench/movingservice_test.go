@@ -119,7 +119,7 @@ func (s oldService) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // TestClusterMovedServices follows the manual's page on moving for each service, word for word. In the end, nothing may differ.
 func TestClusterMovedServices(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../control/MOVING.md")
+	manual, err := os.ReadFile("../control/manual/moving.md")
 	must(t, err)
 	blocks := regexp.MustCompile("(?s)```\n(.*?)```").FindAllStringSubmatch(string(manual), -1)
 	if len(blocks) != 2 {

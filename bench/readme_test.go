@@ -18,7 +18,7 @@ type step struct{ command, output string }
 // links, which continues its session.
 func transcript(t *testing.T) (steps []step) {
 	t.Helper()
-	for _, page := range []string{"../README.md", "../control/LINKS.md"} {
+	for _, page := range []string{"../README.md", "../control/manual/links.md"} {
 		text, err := os.ReadFile(page)
 		must(t, err)
 		blocks := regexp.MustCompile("(?s)```console\n(.*?)```").FindAllStringSubmatch(string(text), -1)

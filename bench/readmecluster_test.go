@@ -14,17 +14,19 @@ import (
 	"suodi/control/lib/await"
 )
 
-// clusterCommands returns the commands in the manual's section on clusters: those that start one, and those that
+// clusterCommands returns the commands in the manual's example of a cluster: those that start one, and those that
 // replace a node.
 func clusterCommands(t *testing.T) (start, replace []string) {
 	t.Helper()
-	manual, err := os.ReadFile("../control/OPERATIONS.md")
+	cluster, err := os.ReadFile("../control/manual/cluster.md")
 	must(t, err)
-	_, section, _ := strings.Cut(string(manual), "\n## A cluster\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1)
+	emergencies, err := os.ReadFile("../control/manual/emergencies.md")
+	must(t, err)
+	_, lostDisk, _ := strings.Cut(string(emergencies), "\n## When a node's disk is lost\n")
+	lostDisk, _, _ = strings.Cut(lostDisk, "\n## ")
+	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(cluster)+lostDisk, -1)
 	if len(blocks) != 3 {
-		t.Fatalf("the manual's section on a cluster has %d blocks of commands, want the token, those that start it and those that replace a node", len(blocks))
+		t.Fatalf("the manual's example of a cluster has %d blocks of commands, want the token, those that start it and those that replace a node", len(blocks))
 	}
 	commands := func(block string) []string {
 		return strings.Split(strings.TrimSpace(strings.ReplaceAll(block, "\\\n", " ")), "\n")

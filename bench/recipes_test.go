@@ -14,14 +14,12 @@ import (
 // recipes returns the commands of the manual's recipes, and then those of the page on clicks.
 func recipes(t *testing.T) (commands []string) {
 	t.Helper()
-	links, err := os.ReadFile("../control/LINKS.md")
+	links, err := os.ReadFile("../control/manual/recipes.md")
 	must(t, err)
-	clicks, err := os.ReadFile("../control/CLICKS.md")
+	clicks, err := os.ReadFile("../control/manual/clicks.md")
 	must(t, err)
-	_, rest, _ := strings.Cut(string(links), "\n## Recipes\n")
-	section, _, _ := strings.Cut(rest, "\n## ")
 	questions, _, _ := strings.Cut(string(clicks), "\n## ")
-	section += questions
+	section := string(links) + questions
 	for _, block := range regexp.MustCompile("(?s)```\n(.*?)```").FindAllStringSubmatch(section, -1) {
 		for command := range strings.Lines(block[1]) {
 			commands = append(commands, strings.TrimSpace(command))
@@ -34,7 +32,7 @@ func recipes(t *testing.T) (commands []string) {
 func TestClusterRecipes(t *testing.T) {
 	t.Parallel()
 	commands := recipes(t)
-	if len(commands) < 9 {
+	if len(commands) < 20 {
 		t.Fatalf("the manual has %d recipes", len(commands))
 	}
 	c := newClusterOf(t, plainProgram)

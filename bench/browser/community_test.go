@@ -31,7 +31,7 @@ func newGroup(t *testing.T, p *page, slug, kind, next string) {
 	p.sees("the poster sees the new code|people with a pass see the new code|看到的就是新码")
 }
 
-// community follows the steps in control/COMMUNITIES.md from the poster to a flash group and a weekly
+// community follows the steps in control/manual/communities.md from the poster to a flash group and a weekly
 // programme. Then it closes the flash group and cares for quiet groups.
 func community(t *testing.T, s *system, p *page) {
 	stays, flash, paid := "friends-"+p.name, "flash-"+p.name, "paid-"+p.name

@@ -9,7 +9,7 @@ import (
 	"suodi/raftstore"
 )
 
-// Each node erases forgotten people and customers from its own files. PEOPLE.md promises that this takes at most ten
+// Each node erases forgotten people and customers from its own files. The manual promises that this takes at most ten
 // minutes. Whoever is forgotten while a pass runs or rests shares the next one.
 const (
 	// eraseInterval is how often a node looks whether somebody has been forgotten.

@@ -1,7 +1,7 @@
 // Package guest contains the SDKs for writing platform filters by hand: for each of four
 // languages a small library, a starter project and a realistic example, and functions
 // that add a manifest to a module. It must know nothing about hosts, links or the control
-// plane; the README beside it is the guide.
+// plane; control/manual/filters-by-hand.md is the guide.
 //
 // A project has everything in its own folder, including the language's library, so that
 // it builds with just the compiler: make writes filter.wasm. Most languages cannot write

@@ -14,7 +14,7 @@ import (
 // TestBudgetReadme checks what the guide says about facts, examples, classes and fuel.
 func TestBudgetReadme(t *testing.T) {
 	t.Parallel()
-	content, err := os.ReadFile("README.md")
+	content, err := os.ReadFile("../../control/manual/filters-by-hand.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,11 +9,11 @@ import (
 	"suodi/wasm/rules"
 )
 
-// TestReadme compiles every rule set and every condition of README.md, runs the tests of
+// TestReadme compiles every rule set and every condition of the manual's page, runs the tests of
 // the former, and checks that it names every fact and function.
 func TestReadme(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("README.md")
+	text, err := os.ReadFile("../../control/manual/rules.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ func (in invocation) figures() *cobra.Command {
 		Use:   "figures",
 		Short: "Measure the edge's key figures and write them as a Markdown table",
 		Long: `Compares Suodi's edge with nginx and bare fasthttp, like suodi-bench peers but in short rounds,
-and writes the ratios as a Markdown table, as in FIGURES.md, with medians, the range of the
+and writes the ratios as a Markdown table, as in /manual/figures, with medians, the range of the
 rounds, and a description of the machine.
 
 If other programs are running, run 'chrt -r 1 suodi-bench figures' as root to give the

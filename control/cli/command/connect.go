@@ -50,10 +50,15 @@ type Session struct {
 	Again func() string
 }
 
+// Addr returns the control plane's address from flag, environment or default.
+func (c *Line) Addr() (*url.URL, error) {
+	return ParseAddr(cmp.Or(c.addr, c.Getenv("SUODI_ADDR"), DefaultAddr))
+}
+
 // Connect creates a client from flags, environment and data folder. It sends
 // nothing.
 func (c *Line) Connect() (*Session, error) {
-	base, err := ParseAddr(cmp.Or(c.addr, c.Getenv("SUODI_ADDR"), DefaultAddr))
+	base, err := c.Addr()
 	if err != nil {
 		return nil, err
 	}

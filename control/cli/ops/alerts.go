@@ -2,6 +2,7 @@ package ops
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"gopkg.in/yaml.v3"
@@ -154,8 +155,9 @@ func alertsCommand(c *command.Line) *cobra.Command {
 	return &cobra.Command{
 		Use: "alerts", Short: "Print alerting rules for Prometheus", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
 		Long: `Print alerting rules for Prometheus. Each alert says what has happened and which
-command shows more; OPERATIONS.md explains how to resolve it. The rules are the same for
-every cluster, and none needs to be running.`,
+command shows more. Its annotation runbook_url leads to the section of the manual that
+explains how to resolve it, on the control node at --addr. Otherwise, the rules are the
+same for every cluster, and none needs to be running.`,
 		RunE: func(*cobra.Command, []string) error { return writeRules(c) },
 	}
 }
@@ -169,12 +171,29 @@ type rule struct {
 	Annotations map[string]string `yaml:"annotations" json:"annotations"`
 }
 
+// rule returns the alert for Prometheus, with a link to the manual of the control node at an address.
+func (a alert) rule(addr string) rule {
+	section := "/manual/alerts#" + strings.ToLower(a.name)
+	return rule{
+		Alert: a.name, Expr: a.when, For: a.wait,
+		Labels: map[string]string{"severity": a.severity},
+		Annotations: map[string]string{
+			"summary": a.summary,
+			// The node of the link may be the one that is down.
+			"description": fmt.Sprintf("Run `%s`. For how to resolve it, see %s on any control node, or /usr/share/doc/suodi/manual/alerts.md.", a.run, section),
+			"runbook_url": addr + section,
+		},
+	}
+}
+
 func writeRules(c *command.Line) error {
+	addr, err := c.Addr()
+	if err != nil {
+		return err
+	}
 	var rules []rule
 	for _, a := range alerts {
-		rules = append(rules, rule{a.name, a.when, a.wait, map[string]string{"severity": a.severity}, map[string]string{
-			"summary": a.summary, "description": fmt.Sprintf("Run `%s`. For how to resolve %s, see \"Alerts\" in OPERATIONS.md.", a.run, a.name),
-		}})
+		rules = append(rules, a.rule(addr.Scheme+"://"+addr.Host))
 	}
 	groups := map[string]any{"groups": []any{map[string]any{"name": "suodi", "rules": rules}}}
 	if c.JSON {

@@ -148,7 +148,7 @@ func tryDisk(data string) (problems []string) {
 	case problems = <-tried:
 		return problems
 	case <-time.After(diskPatience):
-		return []string{fmt.Sprintf("the disk holding %s has not completed a few small writes after %s; see \"A disk that hangs\" in OPERATIONS.md", data, diskPatience)}
+		return []string{fmt.Sprintf("the disk holding %s has not completed a few small writes after %s; see /manual/disks#a-disk-that-hangs on any control node", data, diskPatience)}
 	}
 }
 

@@ -38,15 +38,15 @@ func TestNamesExist(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	manual, err := os.ReadFile(filepath.Join(top, "control/OPERATIONS.md"))
+	manual, err := os.ReadFile(filepath.Join(top, "control/manual/alerts.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	queries := ""
 	for _, a := range alerts {
 		queries += a.when + "\n"
-		if !strings.Contains(string(manual), "\n| `"+a.name+"` |") {
-			t.Errorf("OPERATIONS.md does not say what ends %s", a.name)
+		if !strings.Contains(string(manual), "\n## "+a.name+"\n") {
+			t.Errorf("the manual does not say what ends %s", a.name)
 		}
 	}
 	for _, p := range panels {

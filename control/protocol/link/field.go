@@ -40,7 +40,7 @@ const (
 //     `make generate`;
 //  3. store, load and compare it in control/state/linkfields.go;
 //  4. only if edges need it, add a section to the record, in record.go;
-//  5. document it in control/LINKS.md.
+//  5. document it in control/manual/links.md.
 //
 // The API, bulk edits, templates, imports and exports, the command line, history, the console
 // and the check of the cluster version read this table. Fields other than plain text must be added

@@ -44,7 +44,7 @@
 //     writer.go; list the fields that it supports in heldFields and its separator of tags in
 //     tagSeparators, in omittedfield.go;
 //  5. if the service keeps redirecting archived links, add it to hidesArchived in format.go;
-//  6. document it in control/LINKS.md, the help of `suodi import`, and the console's
+//  6. document it in control/manual/recipes.md, the help of `suodi import`, and the console's
 //     control/console/web/src/pages/import/words.ts;
 //  7. run `make generate`: the API's description lists the formats.
 //
