@@ -26,7 +26,9 @@ func TestFigures(t *testing.T) {
 	subject("nginx", "new", 80, 100)
 	figures := bench.FiguresOf(r, map[string]string{"kept": "sixty-four", "fresh": "new", "half": "sixty-four"})
 	var text strings.Builder
-	must(t, bench.WriteFigures(&text, figures, r))
+	if err := bench.WriteFigures(&text, figures, r); err != nil {
+		t.Fatal(err)
+	}
 	for _, line := range []string{
 		"| 64 keep-alive connections ÷ nginx | 1.50 | 1.00–2.00 | 3 | ≥ 1.4 |",
 		"| 512 keep-alive connections ÷ nginx | not measured | | 0 | ≥ 1.4 |",

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package bench_test
-
-import "os/exec"
-
-func tie(*exec.Cmd) {}
