@@ -43,6 +43,11 @@ func anchors(t *testing.T, file string) (all []string) {
 	return all
 }
 
+// isHidden reports whether a folder belongs to a tool, such as Git, and has no documents of ours.
+func isHidden(name string) bool {
+	return strings.HasPrefix(name, ".") && !slices.Contains([]string{"..", ".github", ".package"}, name)
+}
+
 // TestDocumentLinks checks the links between the files of this repository.
 func TestDocumentLinks(t *testing.T) {
 	t.Parallel()
@@ -52,7 +57,7 @@ func TestDocumentLinks(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() && (entry.Name() == "node_modules" || len(entry.Name()) > 2 && entry.Name()[0] == '.') {
+		if entry.IsDir() && (entry.Name() == "node_modules" || isHidden(entry.Name())) {
 			return filepath.SkipDir
 		}
 		if filepath.Ext(file) != ".md" {
@@ -80,7 +85,7 @@ func TestDocumentLinks(t *testing.T) {
 		}
 		return nil
 	})
-	if err != nil || followed == 0 {
+	if err != nil || followed < 200 {
 		t.Fatalf("%d links followed: %v", followed, err)
 	}
 }

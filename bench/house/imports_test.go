@@ -262,9 +262,29 @@ func TestImports(t *testing.T) {
 			t.Errorf("go list does not list %s", must)
 		}
 	}
+	for _, pattern := range ownPatterns() {
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(graph)), func(path string) bool { return matches(path, pattern) }) {
+			t.Errorf("a rule names %s, but there is no such package: it may have moved", pattern)
+		}
+	}
 	for _, wrong := range violations(graph) {
 		t.Error(wrong)
 	}
+}
+
+// ownPatterns returns the project's packages that the rules name. A rule for a package that has moved would always hold.
+func ownPatterns() []string {
+	var patterns []string
+	for _, list := range houseLists {
+		patterns = slices.Concat(patterns, []string{list.from}, list.may)
+	}
+	for _, rule := range houseRules {
+		patterns = slices.Concat(patterns, []string{rule.from}, rule.except, rule.to)
+	}
+	for _, rule := range outsiders {
+		patterns = append(patterns, rule.from)
+	}
+	return slices.DeleteFunc(patterns, func(pattern string) bool { return !matches(pattern, "suodi/...") })
 }
 
 // TestImportRules checks the rules with sample graphs.

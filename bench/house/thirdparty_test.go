@@ -28,6 +28,7 @@ func TestNoThirdPartyFiles(t *testing.T) {
 	if err != nil {
 		t.Skip("this is not a Git clone, so committed files are unknown")
 	}
+	checked := 0
 	for name := range strings.SplitSeq(strings.TrimRight(string(out), "\x00"), "\x00") {
 		if thirdParty.MatchString(name) {
 			t.Errorf("%s is third-party code: download it when building", name)
@@ -39,6 +40,7 @@ func TestNoThirdPartyFiles(t *testing.T) {
 		if err != nil {
 			continue // deleted and not committed yet
 		}
+		checked++
 		lines := bufio.NewScanner(bytes.NewReader(data))
 		for lines.Scan() {
 			if len(lines.Bytes()) > maxSourceLine {
@@ -49,5 +51,8 @@ func TestNoThirdPartyFiles(t *testing.T) {
 		if lines.Err() != nil {
 			t.Errorf("%s: %v", name, lines.Err())
 		}
+	}
+	if checked < 100 {
+		t.Errorf("only %d scripts, styles and pages were checked", checked)
 	}
 }

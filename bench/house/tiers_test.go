@@ -15,10 +15,13 @@ import (
 // starts are the calls that start a node or a process, or open a port. The name of a test that
 // reaches one must begin with TestCluster, so that it runs in the tier where it has the machine
 // to itself. Package control/lib/pipe has a network without ports.
-var starts = []string{
-	"control.Open", "raftstore.Open", "edge.Open", "exec.Command", "exec.CommandContext",
+var starts = append([]string{
+	"exec.Command", "exec.CommandContext",
 	"net.Listen", "net.ListenUnixgram", "tls.Listen", "httptest.NewServer", "httptest.NewTLSServer", "httptest.NewUnstartedServer",
-}
+}, ownStarts...)
+
+// ownStarts are those of starts that belong to the project.
+var ownStarts = []string{"control.Open", "raftstore.Open", "edge.Open"}
 
 // exempt are the folders whose unit tests start only git and the go command, to list files and
 // packages.
@@ -42,7 +45,7 @@ func TestTiers(t *testing.T) {
 		folders[folder] = append(folders[folder], file)
 		return err
 	})
-	if err != nil || len(folders) < 20 {
+	if err != nil || len(folders) < 100 {
 		t.Fatalf("%d folders with tests: %v", len(folders), err)
 	}
 	for _, folder := range slices.Sorted(maps.Keys(folders)) {
@@ -51,6 +54,21 @@ func TestTiers(t *testing.T) {
 		}
 		for test, way := range misplaced(folders[folder]) {
 			t.Errorf("%s: %s starts nodes or processes or opens a port, through %s: call it TestCluster…", folder, test, way)
+		}
+	}
+
+	// Calls are recognized by name, so a function that was renamed would go unnoticed.
+	called := map[string]bool{}
+	for _, files := range folders {
+		for _, file := range files {
+			for _, name := range callsIn(file) {
+				called[name] = true
+			}
+		}
+	}
+	for _, start := range ownStarts {
+		if !called[start] {
+			t.Errorf("no test calls %s: correct its name in ownStarts", start)
 		}
 	}
 }
@@ -79,7 +97,7 @@ func misplaced(files []*ast.File) map[string]string {
 
 // callsIn returns the names of the functions that a body calls; those of packages and methods
 // also with their qualifier.
-func callsIn(body *ast.BlockStmt) (names []string) {
+func callsIn(body ast.Node) (names []string) {
 	ast.Inspect(body, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
 		if !ok {
