@@ -48,6 +48,7 @@ require (
 	github.com/minio/minio-go/v7 v7.4.1
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3
 	github.com/wneessen/go-mail v0.7.2
+	github.com/yuin/goldmark v1.8.6
 	golang.org/x/oauth2 v0.38.0
 )
 

@@ -12,12 +12,19 @@ import (
 	"path"
 	"strings"
 	"sync"
+
+	"suodi/control/manual"
 )
 
 // built has the pages, which `make build` writes, and a notice for programs without them.
 //
 //go:embed built
 var built embed.FS
+
+// theme has the console's colours and fonts, which the manual shares.
+//
+//go:embed web/src/style/tokens.css
+var theme []byte
 
 const (
 	document = "index.html"
@@ -31,9 +38,10 @@ const (
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob: data:; connect-src 'self'; font-src 'self'; " +
 	"manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// Console serves the pages.
+// Console serves the pages, and the manual.
 type Console struct {
-	files map[string]*file // by path, without the first slash
+	files  map[string]*file // by path, without the first slash
+	manual http.Handler
 }
 
 // New returns the console that is embedded in this program.
@@ -44,14 +52,14 @@ func New() *Console {
 	}
 	if err != nil {
 		missing, _ := built.ReadFile("built/missing.html") // embedded above
-		return &Console{files: map[string]*file{document: newFile(document, missing)}}
+		return &Console{files: map[string]*file{document: newFile(document, missing)}, manual: manual.New(theme)}
 	}
 	return FromFiles(pages)
 }
 
 // FromFiles returns a console with other pages. Files that cannot be read are skipped.
 func FromFiles(pages fs.FS) *Console {
-	c := &Console{files: map[string]*file{}}
+	c := &Console{files: map[string]*file{}, manual: manual.New(theme)}
 	_ = fs.WalkDir(pages, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return nil //nolint:nilerr // the other files are served
@@ -64,15 +72,15 @@ func FromFiles(pages fs.FS) *Console {
 	return c
 }
 
-// Answers reports whether a request is for the console: for one of its files or, if the client
-// accepts HTML, for any other path, which the pages route themselves. The caller must check
-// first that the API does not serve the path.
+// Answers reports whether a request is for the console: for the manual, for one of its files or, if
+// the client accepts HTML, for any other path, which the pages route themselves. The caller must
+// check first that the API does not serve the path.
 func (c *Console) Answers(r *http.Request) bool {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return false
 	}
 	name := strings.TrimPrefix(r.URL.Path, "/")
-	if name != document && c.files[name] != nil {
+	if manual.Owns(r.URL.Path) || name != document && c.files[name] != nil {
 		return true
 	}
 	return strings.Contains(r.Header.Get("Accept"), "text/html") && !strings.HasPrefix(name, hashed)
@@ -80,6 +88,14 @@ func (c *Console) Answers(r *http.Request) bool {
 
 // ServeHTTP answers a request for which Answers returns true.
 func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	header := w.Header()
+	header.Set("X-Content-Type-Options", "nosniff")
+	header.Set("Referrer-Policy", "no-referrer")
+	header.Set("Content-Security-Policy", policy)
+	if manual.Owns(r.URL.Path) {
+		c.manual.ServeHTTP(w, r)
+		return
+	}
 	name := strings.TrimPrefix(r.URL.Path, "/")
 	f := c.files[name]
 	if f == nil {
@@ -89,10 +105,6 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	header := w.Header()
-	header.Set("X-Content-Type-Options", "nosniff")
-	header.Set("Referrer-Policy", "no-referrer")
-	header.Set("Content-Security-Policy", policy)
 	header.Set("Content-Type", f.kind)
 	header.Set("Vary", "Accept, Accept-Encoding")
 	header.Set("ETag", f.tag)

@@ -36,6 +36,10 @@ func TestAnswers(t *testing.T) {
 		{"GET", "/assets/a-123.js", script, true, "text/javascript; charset=utf-8"},
 		{"GET", "/assets/of-an-older-program.js", browser, false, ""},
 		{"GET", "/icon.svg", script, true, "image/svg+xml"},
+		{"GET", "/manual", script, true, "text/html; charset=utf-8"},
+		{"GET", "/manual/style.css", script, true, "text/css; charset=utf-8"},
+		{"POST", "/manual", browser, false, ""},
+		{"GET", "/manuals", script, false, ""},
 	} {
 		r := httptest.NewRequest(c.method, c.path, nil)
 		r.Header.Set("Accept", c.accept)

@@ -4,5 +4,6 @@
 //
 // The pages are a single-page application: every address of the console returns the same
 // document, whose scripts load the data from the API. This package knows only files, not
-// links or sessions.
+// links or sessions. Addresses below /manual are not the application's: package manual answers
+// them, with the same security headers.
 package console

@@ -145,6 +145,7 @@
 			<h2>{w().look}</h2>
 			{#each hints as hint (hint.kind)}<Note title={hintWords().hints[hint.kind]?.[0] ?? ''}>
 					{hintWords().hints[hint.kind]?.[1] ?? ''}
+					<a href="/manual/clicks#troubleshooting" target="_blank">{w().manual}</a>
 				</Note>{/each}
 			{#each found as alarm, i (i)}
 				<Note kind={alarm.bad ? 'bad' : 'warn'} title={alarm.title}>

@@ -5,6 +5,7 @@ export const fleetWords = words({
 	en: {
 		title: 'Fleet',
 		audit: 'Audit log',
+		manual: 'The manual says how to fix this.',
 		live: 'live',
 		lost: 'Live connection lost. Reconnecting.',
 		rate: 'Visits per second',
@@ -93,6 +94,7 @@ export const fleetWords = words({
 	zh: {
 		title: '节点',
 		audit: '审计日志',
+		manual: '解决办法见手册（英文）。',
 		live: '实时',
 		lost: '实时连接断开了，正在重连。',
 		rate: '每秒访问',

@@ -185,14 +185,8 @@ export const resultsWords = words({
 		copyReport: 'Copy the report',
 		reportHelp: 'Send this report to your colleagues, and edit it as you like.',
 		hints: {
-			visitors_hidden: [
-				'Visitor numbers may be too low',
-				'There are very few visitors for this many clicks. To fix this, see “Clicks” in the manual.',
-			],
-			countries_unknown: [
-				'Countries and regions are unknown',
-				'Add a location database: see “Clicks” in the manual.',
-			],
+			visitors_hidden: ['Visitor numbers may be too low', 'There are very few visitors for this many clicks.'],
+			countries_unknown: ['Countries and regions are unknown', 'Edges need a location database.'],
 			not_finalized: [
 				'Clicks are not counted yet',
 				'The upgrade has not been finalized. Edges keep the clicks until you run suodi cluster finalize.',
@@ -434,8 +428,8 @@ export const resultsWords = words({
 		copyReport: '复制战报',
 		reportHelp: '复制后发给同事，想改就先改两句。',
 		hints: {
-			visitors_hidden: ['访客人数可能不准', '访问次数很多，访客却寥寥无几。怎么解决，见手册的访问统计一页。'],
-			countries_unknown: ['暂无地区数据', '需要添加位置数据库，见手册的访问统计一页。'],
+			visitors_hidden: ['访客人数可能不准', '访问次数很多，访客却寥寥无几。'],
+			countries_unknown: ['暂无地区数据', '需要添加位置数据库。'],
 			not_finalized: [
 				'访问次数暂未统计',
 				'升级尚未确认。运行 suodi cluster finalize 之前，访问次数由边缘节点保存。',
