@@ -13,6 +13,7 @@ import (
 	"suodi/bench/load"
 	"suodi/bench/peer"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 func (in invocation) churn() *cobra.Command {
@@ -69,7 +70,7 @@ func (in invocation) churning(use string, config bench.ChurnConfig) (*cobra.Comm
 			if config.Cores, err = pickCores(cores); err != nil {
 				return err
 			}
-			r := report.New(use, in.args, version())
+			r := report.New(use, in.args, buildinfo.Version())
 			if err := in.measure(dir, "churn", func(dir string, view *live) error {
 				view.what = use
 				config.Dir, config.Progress, config.Begin = dir, view.showChurn, view.note

@@ -10,6 +10,7 @@ import (
 
 	"suodi/bench/cluster"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 func (in invocation) cluster() *cobra.Command {
@@ -77,7 +78,7 @@ func nodeFlags(flags *pflag.FlagSet, config *cluster.Config, dir *string) {
 
 // nodes runs a measurement of control nodes, with their files below dir, and writes the report.
 func (in invocation) nodes(ctx context.Context, measure func(context.Context, cluster.Config, *report.Report) error, config cluster.Config, dir string, out output) error {
-	r := report.New("cluster", in.args, version())
+	r := report.New("cluster", in.args, buildinfo.Version())
 	if err := in.measure(dir, "cluster", func(dir string, view *live) error {
 		config.Dir, config.Begin = dir, view.note
 		return measure(ctx, config, r)

@@ -9,6 +9,7 @@ import (
 
 	"suodi/bench"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 func (in invocation) figures() *cobra.Command {
@@ -32,7 +33,7 @@ servers and the load generator priority over them.`,
 			if config.Cores, err = pickCores(nil); err != nil {
 				return err
 			}
-			r := report.New("peers", in.args, version())
+			r := report.New("peers", in.args, buildinfo.Version())
 			var figures []bench.Figure
 			if err := in.measure("", "figures", func(dir string, view *live) (err error) {
 				config.Dir, config.Progress, config.Begin = dir, view.show, view.section

@@ -13,6 +13,7 @@ import (
 	"suodi/bench/load"
 	"suodi/bench/micro"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 // timing returns a command that runs a micro-benchmark.
@@ -28,7 +29,7 @@ func (in invocation) timing(use, short string, config *micro.Config, measure fun
 			if err != nil {
 				return err
 			}
-			r := report.New(use, in.args, version())
+			r := report.New(use, in.args, buildinfo.Version())
 			r.Subjects = subjects
 			return out.write(in, r)
 		},

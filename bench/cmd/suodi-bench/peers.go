@@ -14,6 +14,7 @@ import (
 	"suodi/bench/load"
 	"suodi/bench/peer"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 func (in invocation) peers() *cobra.Command {
@@ -63,7 +64,7 @@ spreads and ratios, and explains how to install servers that are missing.`,
 			if config.Cores, err = pickCores(cores); err != nil {
 				return err
 			}
-			r := report.New("peers", in.args, version())
+			r := report.New("peers", in.args, buildinfo.Version())
 			if err := in.measure("", "peers", func(dir string, view *live) error {
 				config.Dir, config.Progress, config.Begin = dir, view.show, view.section
 				return bench.Peers(cmd.Context(), config, r)

@@ -14,6 +14,7 @@ import (
 
 	"suodi/bench/load"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 // visits are the flags that describe visits.
@@ -155,7 +156,7 @@ resume a session. To simulate this:
 			config.Rate, config.Duration = rate, duration
 			view := newLive(in.stderr)
 			config.Progress = view.show
-			r := report.New("run", in.args, version())
+			r := report.New("run", in.args, buildinfo.Version())
 			subject := report.Subject{Name: config.Address, Scenario: config.Scenario()}
 			for n := range rounds {
 				view.begin("round %d of %d", n+1, rounds)

@@ -13,6 +13,7 @@ import (
 	"suodi/bench"
 	"suodi/bench/peer"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 func (in invocation) size() *cobra.Command {
@@ -43,7 +44,7 @@ for a long time. Half of the capacity is kept in reserve, so that responses stay
 			config.Scenarios = []bench.Scenario{{
 				ID: "size", Name: fmt.Sprintf("a TLS 1.3 connection per visit, %.0f%% resumed", 100*(1-fresh)), TLS: true, Fresh: true, Resume: 1 - fresh,
 			}}
-			r := report.New("size", in.args, version())
+			r := report.New("size", in.args, buildinfo.Version())
 			if err := in.measure("", "size", func(dir string, view *live) error {
 				config.Dir, config.Progress, config.Begin = dir, view.show, view.section
 				return bench.Peers(cmd.Context(), config, r)

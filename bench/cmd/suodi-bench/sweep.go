@@ -7,6 +7,7 @@ import (
 
 	"suodi/bench/load"
 	"suodi/bench/report"
+	"suodi/control/lib/buildinfo"
 )
 
 func (in invocation) sweep() *cobra.Command {
@@ -41,7 +42,7 @@ times: at the reported rate, p99 stayed under the limit every time.`,
 			if err != nil {
 				return err
 			}
-			r := report.New("sweep", in.args, version())
+			r := report.New("sweep", in.args, buildinfo.Version())
 			r.Sweep = sweep
 			r.Subjects = []report.Subject{{Name: config.Load.Address, Scenario: config.Load.Scenario() + ", at the highest rate", Rounds: rounds}}
 			for i := range rounds {
