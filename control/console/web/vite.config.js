@@ -1,9 +1,26 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 
+// Lists the npm packages that have code in the pages, so that .package/notices can collect their licences.
+const listPackages = {
+	name: 'list-packages',
+	generateBundle(_options, bundle) {
+		const modules = Object.values(bundle).flatMap((file) => file.moduleIds ?? []);
+		const packages = new Set(modules.map(packageOf).filter(Boolean));
+		this.emitFile({ type: 'asset', fileName: 'packages.txt', source: [...packages].sort().join('\n') + '\n' });
+	},
+};
+
+function packageOf(module) {
+	if (module.startsWith('\0vite/')) {
+		return 'vite'; // its helper that loads pages
+	}
+	return module.match(/.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1];
+}
+
 // The pages are embedded in the program, so that nothing else has to be installed.
 export default defineConfig({
-	plugins: [svelte()],
+	plugins: [svelte(), listPackages],
 	build: {
 		cssCodeSplit: false, // Vite never asks again for a style sheet that was lost on the way
 		outDir: '../built/pages',
