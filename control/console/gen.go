@@ -1,3 +1,3 @@
 package console
 
-//go:generate go run ./linkfields web/src/pages/links/fields.gen.ts
+//go:generate go run ./linkfields web/src/subjects/link/fields.gen.ts

@@ -44,7 +44,7 @@ const (
 //
 // The API, bulk edits, templates, imports and exports, the command line, history, the console
 // and the check of the cluster version read this table. Fields other than plain text must be added
-// to the console's link form, in control/console/web/src/pages/link.
+// to the console's link form, in control/console/web/src/pages/links/link.
 type Field struct {
 	Name string // in JSON and in tables
 	Set  Setting

@@ -48,7 +48,7 @@ export const pages: Page[] = [
 	{ path: '/today', may: ['list-care'], load: () => import('./today/Today.svelte'), name: 'today', icon: 'today' },
 	{ path: '/new', may: ['create-link'], load: () => import('./new/New.svelte'), name: 'new', icon: 'plus' },
 	{ path: '/links', may: ['list-links'], load: () => import('./links/Links.svelte'), name: 'links', icon: 'list' },
-	{ path: '/links/:domain/:slug', may: ['get-link'], load: () => import('./link/Link.svelte') },
+	{ path: '/links/:domain/:slug', may: ['get-link'], load: () => import('./links/link/Link.svelte') },
 	{
 		path: '/groups',
 		may: ['create-live-code', 'list-care'],

@@ -8,8 +8,8 @@
 	import Initials from '../../parts/Initials.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
-	import { does, where } from '../people/roles';
-	import Tokens from '../settings/Tokens.svelte';
+	import { does, where } from '../../subjects/access/roles';
+	import Tokens from '../../subjects/access/Tokens.svelte';
 	import Details from './Details.svelte';
 	import Passkeys from './Passkeys.svelte';
 	import Password from './Password.svelte';

@@ -7,8 +7,8 @@
 	import { common } from '../../text/common';
 	import { language } from '../../text/language.svelte';
 	import { zoneName, zones } from '../../text/zone';
-	import Choice from '../groups/Choice.svelte';
-	import FormDialog from '../groups/FormDialog.svelte';
+	import Choice from '../../parts/Choice.svelte';
+	import FormDialog from '../../parts/FormDialog.svelte';
 	import { accountWords as w } from './words';
 
 	/** Changes one's own name, address, language and time zone. */

@@ -9,7 +9,7 @@
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import Note from '../../parts/Note.svelte';
-	import { placeName } from '../numbers/region';
+	import { placeName } from '../../text/region';
 	import { accountWords as w } from './words';
 
 	/** Signs in a phone that scans a code, once one has confirmed here that it is one's own. */

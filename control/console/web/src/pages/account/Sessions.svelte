@@ -8,7 +8,7 @@
 	import Note from '../../parts/Note.svelte';
 	import { day, escapeControls, moment } from '../../text/format';
 	import { describe } from '../../app/agent';
-	import { placeName } from '../numbers/region';
+	import { placeName } from '../../text/region';
 	import { accountWords as w } from './words';
 
 	type Session = Schemas['SessionBody'];

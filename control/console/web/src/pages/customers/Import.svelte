@@ -10,7 +10,7 @@
 	import { common } from '../../text/common';
 	import { escapeControls, sentences } from '../../text/format';
 	import { language } from '../../text/language.svelte';
-	import Choice from '../groups/Choice.svelte';
+	import Choice from '../../parts/Choice.svelte';
 	import { usual } from './ids';
 	import { columns, guess, send, type Chosen, type Column, type Sent } from './orders';
 	import Reading from './Reading.svelte';

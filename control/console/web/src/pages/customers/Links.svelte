@@ -14,11 +14,11 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { day, escapeControls, listed, sentences } from '../../text/format';
-	import Choice from '../groups/Choice.svelte';
-	import { accessOf } from '../groups/groups';
-	import { condition } from '../links/state';
-	import { money } from '../results/money';
-	import { postOf } from '../week/week';
+	import Choice from '../../parts/Choice.svelte';
+	import { accessOf } from '../../subjects/group/groups';
+	import { condition } from '../../subjects/link/state';
+	import { money } from '../../text/money';
+	import { postOf } from '../../subjects/week/week';
 	import { called, idsOf, titled, usual } from './ids';
 	import { keepInvitation, takeInvitation } from './invitation';
 	import { all } from './list';

@@ -11,8 +11,8 @@
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
-	import Choice from '../groups/Choice.svelte';
-	import { settingsWords } from '../settings/words';
+	import Choice from '../../parts/Choice.svelte';
+	import { itemWords } from '../../text/itemWords';
 	import { idOf, usual } from './ids';
 	import { partnerWords as w } from './partnerWords';
 	import Reading from './Reading.svelte';
@@ -116,7 +116,7 @@
 			error={(short || tried) && !fits
 				? w().endingHelp
 				: isTaken(error, stored)
-					? settingsWords().taken(short)
+					? itemWords().taken(short)
 					: undefined}
 		/>
 		<Field label={w().leads} bind:value={url} type="url" placeholder="https://" />

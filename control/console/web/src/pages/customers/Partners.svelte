@@ -20,12 +20,13 @@
 	import Tabs from '../../parts/Tabs.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, sentences } from '../../text/format';
-	import { follow } from '../numbers/stats';
-	import Connect from '../results/Connect.svelte';
-	import { all, money } from '../results/money';
-	import { resultsWords } from '../results/words';
+	import { follow } from '../../subjects/clicks/stats';
+	import Connect from '../../subjects/results/Connect.svelte';
+	import { all, money } from '../../text/money';
+	import { resultsWords } from '../../subjects/results/words';
 	import PartnerForm from './PartnerForm.svelte';
 	import PartnerLink from './PartnerLink.svelte';
+	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
 	import { partnerWords as w } from './partnerWords';
 	import Statement from './Statement.svelte';
 	import { customersWords } from './words';
@@ -174,7 +175,7 @@
 	<div>
 		<section>
 			{#if waitsIn && waitsIn !== statement.month}<Note title={w().waitingAll(latest?.undecided ?? 0)}>
-					<a href="/customers/partners/{name}?month={waitsIn}">{w().review}</a>
+					<a href="/customers/partners/{name}?month={waitsIn}">{partnerNoticeWords().review}</a>
 				</Note>{/if}
 			<Statement
 				of={statement}
@@ -215,7 +216,7 @@
 				</a>
 				{#if orphans.includes(p.partner)}<p><State kind="paused">{orphanWords().state}</State></p>{/if}
 				{#if p.undecided}<a class="undecided" href="/customers/partners/{p.partner}?month={p.undecided_from}">
-						{w().waiting(p.undecided)}
+						{partnerNoticeWords().waiting(p.undecided)}
 					</a>{/if}
 			</li>
 		{/each}

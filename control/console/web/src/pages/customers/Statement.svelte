@@ -5,7 +5,8 @@
 	import { common } from '../../text/common';
 	import { day, escapeControls } from '../../text/format';
 	import { language } from '../../text/language.svelte';
-	import { money } from '../results/money';
+	import { money } from '../../text/money';
+	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
 	import { partnerWords as w } from './partnerWords';
 
 	/** What a partner is owed for a month, order by order: for the partner, and with judge for the shop. Without counts, a
@@ -63,7 +64,7 @@
 <h2>{w().lines}</h2>
 {#if judge && doubtful.length > 1}{@const orders = doubtful.map((l) => l.order)}
 	<p class="ways all">
-		<span>{w().waiting(orders.length)}</span><Button onclick={() => judge(orders, true)}>
+		<span>{partnerNoticeWords().waiting(orders.length)}</span><Button onclick={() => judge(orders, true)}>
 			{w().allCount}
 		</Button><Button onclick={() => judge(orders, false)}>{w().allRejected}</Button>
 	</p>{/if}

@@ -41,10 +41,8 @@ export const partnerWords = words({
 		removeHow: 'Their page will stop working, and their commission records will be permanently deleted.',
 		counts: 'Approve',
 		rejects: 'Reject',
-		waiting: (n: number) => `${n === 1 ? '1 order is' : `${number(n)} orders are`} waiting for your decision.`,
 		waitingAll: (n: number) =>
 			`Across all months, ${n === 1 ? '1 order is' : `${number(n)} orders are`} waiting for your decision.`,
-		review: 'Review',
 		allCount: 'Approve all',
 		allRejected: 'Reject all',
 		judged: (n: number, counts: boolean) =>
@@ -123,9 +121,7 @@ export const partnerWords = words({
 		removeHow: '推荐人页面会失效，佣金记录也会删掉，不能恢复。',
 		counts: '算佣金',
 		rejects: '不算',
-		waiting: (n: number) => `有 ${number(n)} 单等你核对。`,
 		waitingAll: (n: number) => `各月加起来，还有 ${number(n)} 单等你核对。`,
-		review: '去核对',
 		allCount: '全部算佣金',
 		allRejected: '全部不算',
 		judged: (n: number, counts: boolean) => `${number(n)} 单${counts ? '算' : '不算'}佣金`,

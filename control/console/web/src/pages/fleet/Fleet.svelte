@@ -11,7 +11,7 @@
 	import { moment, number } from '../../text/format';
 	import { alarms, rate, sorted, stateOf, type Edge } from './alarms';
 	import { measured } from './measured';
-	import { resultsWords as hintWords } from '../results/words';
+	import { resultsWords as hintWords } from '../../subjects/results/words';
 	import { fleetWords as w } from './words';
 
 	/** Interval between updates of the control nodes, in ms; edges are pushed. */

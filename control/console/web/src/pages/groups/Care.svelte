@@ -12,11 +12,11 @@
 	import Note from '../../parts/Note.svelte';
 	import State from '../../parts/State.svelte';
 	import { day, escapeControls, number } from '../../text/format';
-	import { linkFrom, postOf, type Week } from '../week/week';
-	import { accessOf, byName } from './groups';
+	import { linkFrom, postOf, type Week } from '../../subjects/week/week';
+	import { accessOf, byName } from '../../subjects/group/groups';
 	import CopyDialog from './CopyDialog.svelte';
-	import Tabs from './Tabs.svelte';
-	import { careWords as w } from './words';
+	import Tabs from '../../subjects/group/Tabs.svelte';
+	import { careWords as w } from '../../subjects/group/words';
 
 	type Group = Schemas['CareBody'];
 	type Care = 'revive' | 'migrate' | 'close';

@@ -11,14 +11,22 @@
 	import Field from '../../parts/Field.svelte';
 	import { escapeControls, moment } from '../../text/format';
 	import { fromField } from '../../text/local';
-	import FormDialog from './FormDialog.svelte';
+	import FormDialog from '../../parts/FormDialog.svelte';
 	import Edit from './Edit.svelte';
 	import Group from './Group.svelte';
-	import { accessOf, isOver, kindName, nameOf, takeBack, type LiveCode, type Preset } from './groups';
-	import { spaceOf } from '../people/places';
+	import {
+		accessOf,
+		isOver,
+		kindName,
+		nameOf,
+		takeBack,
+		spaceOf,
+		type LiveCode,
+		type Preset,
+	} from '../../subjects/group/groups';
 	import CopyDialog from './CopyDialog.svelte';
 	import Next from './Next.svelte';
-	import { groupWords as w } from './words';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** A live code with its groups and actions. urgent: only groups that need a new code. */
 	let {
@@ -218,13 +226,13 @@
 {#if poster === 'code'}
 	<Lazy
 		within
-		load={() => import('../link/Code.svelte')}
+		load={() => import('../../subjects/qr/Code.svelte')}
 		link={code}
 		places={(code.slots ?? []).map((s) => s.topic ?? '')}
 		onclose={() => (poster = '')}
 	/>
 {:else if poster}
-	<Lazy within load={() => import('./Poster.svelte')} {code} onclose={() => (poster = '')} />
+	<Lazy within load={() => import('../../subjects/group/Poster.svelte')} {code} onclose={() => (poster = '')} />
 {/if}
 {#if made}<CopyDialog {...made} onclose={() => (made = undefined)} />{/if}
 

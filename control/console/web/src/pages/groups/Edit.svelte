@@ -10,11 +10,11 @@
 	import { common } from '../../text/common';
 	import { escapeControls } from '../../text/format';
 	import { toPatch, toForm, type Form, type FormSlot } from './edit';
-	import { kindName, nameOf, type LiveCode, type Preset } from './groups';
+	import { kindName, nameOf, type LiveCode, type Preset } from '../../subjects/group/groups';
 	import Kind from './Kind.svelte';
 	import Next from './Next.svelte';
-	import Theirs from './Theirs.svelte';
-	import { groupWords as w } from './words';
+	import Theirs from '../../subjects/group/Theirs.svelte';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** Edits a live code and its groups, but not the groups' codes. */
 	let {

@@ -11,10 +11,10 @@
 	import State from '../../parts/State.svelte';
 	import { common } from '../../text/common';
 	import { moment } from '../../text/format';
-	import FormDialog from './FormDialog.svelte';
-	import { accessOf, slotPath, takeBack, type LiveCode, type Slot } from './groups';
+	import FormDialog from '../../parts/FormDialog.svelte';
+	import { accessOf, slotPath, takeBack, type LiveCode, type Slot } from '../../subjects/group/groups';
 	import CopyDialog from './CopyDialog.svelte';
-	import { groupWords as w } from './words';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** A group of a live code, in a row. */
 	let {

@@ -13,12 +13,12 @@
 	import Note from '../../parts/Note.svelte';
 	import State from '../../parts/State.svelte';
 	import Code from './Code.svelte';
-	import FormDialog from './FormDialog.svelte';
-	import { byName, isClosed, type LiveCode, type Preset } from './groups';
+	import FormDialog from '../../parts/FormDialog.svelte';
+	import { byName, isClosed, type LiveCode, type Preset } from '../../subjects/group/groups';
 	import Kinds from './Kinds.svelte';
 	import NewCode from './NewCode.svelte';
-	import Tabs from './Tabs.svelte';
-	import { groupWords as w } from './words';
+	import Tabs from '../../subjects/group/Tabs.svelte';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	let codes: LiveCode[] | undefined = $state.raw();
 	let presets: Preset[] = $state.raw([]);

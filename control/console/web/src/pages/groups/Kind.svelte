@@ -1,7 +1,7 @@
 <script lang="ts">
-	import Choice from './Choice.svelte';
-	import { kindName, type Preset } from './groups';
-	import { groupWords as w } from './words';
+	import Choice from '../../parts/Choice.svelte';
+	import { kindName, type Preset } from '../../subjects/group/groups';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** The kind of a group, and its effects. An existing group keeps its settings until its kind changes. */
 	let { presets, was, value = $bindable() }: { presets: Preset[]; was?: string; value: string } = $props();

@@ -5,9 +5,9 @@
 	import { ifMatch } from '../../api/version';
 	import { common } from '../../text/common';
 	import Field from '../../parts/Field.svelte';
-	import FormDialog from './FormDialog.svelte';
-	import { kindName, type Preset } from './groups';
-	import { groupWords as w } from './words';
+	import FormDialog from '../../parts/FormDialog.svelte';
+	import { kindName, type Preset } from '../../subjects/group/groups';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** Renames kinds of groups and adds new ones. Changed kinds are stored as link templates. */
 	let { presets, onclose }: { presets: Preset[]; onclose: () => void } = $props();

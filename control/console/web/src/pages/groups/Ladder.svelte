@@ -8,9 +8,9 @@
 	import Empty from '../../parts/Empty.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls, number, percent } from '../../text/format';
-	import { kindName, type Preset } from './groups';
-	import Tabs from './Tabs.svelte';
-	import { ladderWords as w } from './words';
+	import { kindName, type Preset } from '../../subjects/group/groups';
+	import Tabs from '../../subjects/group/Tabs.svelte';
+	import { ladderWords as w } from '../../subjects/group/words';
 
 	/** The period of the funnel from group to group. */
 	const days = 30;

@@ -10,12 +10,12 @@
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
 	import { common } from '../../text/common';
-	import DomainChoice from './DomainChoice.svelte';
-	import { kindName, slotPath, type LiveCode, type Preset } from './groups';
+	import DomainChoice from '../../catalog/DomainChoice.svelte';
+	import { kindName, slotPath, type LiveCode, type Preset } from '../../subjects/group/groups';
 	import Kind from './Kind.svelte';
 	import Next from './Next.svelte';
-	import { replaceWords } from './replaceWords';
-	import { groupWords as w } from './words';
+	import { replaceWords } from '../../subjects/group/replaceWords';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** Asks for the groups' app first, as the other fields depend on it. */
 	let { codes, presets, ondone }: { codes: LiveCode[]; presets: Preset[]; ondone: () => void } = $props();

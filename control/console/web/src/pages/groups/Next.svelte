@@ -1,7 +1,7 @@
 <script lang="ts">
-	import Choice from './Choice.svelte';
-	import { isClosed, nameOf, type LiveCode } from './groups';
-	import { groupWords as w } from './words';
+	import Choice from '../../parts/Choice.svelte';
+	import { isClosed, nameOf, type LiveCode } from '../../subjects/group/groups';
+	import { groupWords as w } from '../../subjects/group/words';
 
 	/** Where members of a live code go next: another live code on the same domain. */
 	let {

@@ -16,10 +16,10 @@
 	import { common } from '../../text/common';
 	import { escapeControls, moment, number } from '../../text/format';
 	import { fromField, toField } from '../../text/local';
-	import { dueOf, slotPath } from './groups';
+	import { dueOf, slotPath } from '../../subjects/group/groups';
 	import { put, readCode, show, undo, type Code, type Group, type View } from './replace';
-	import { todayWords } from '../today/words';
-	import { replaceWords as w } from './replaceWords';
+	import { todayWords } from '../../subjects/week/todayWords';
+	import { replaceWords as w } from '../../subjects/group/replaceWords';
 
 	/** Replaces a group's code in three taps: open the reminder, choose the picture, confirm. */
 	let { domain, slug, slot, token }: { domain: string; slug: string; slot: string; token?: string } = $props();

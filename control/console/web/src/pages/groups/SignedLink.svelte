@@ -4,7 +4,7 @@
 	import { common } from '../../text/common';
 	import { groupOf } from './replace';
 	import Replace from './Replace.svelte';
-	import { replaceWords as w } from './replaceWords';
+	import { replaceWords as w } from '../../subjects/group/replaceWords';
 
 	/** The page of a signed link: replaces one group's code without signing in. */
 	const token = location.hash.slice(1);

@@ -1,6 +1,6 @@
 // The form for a live code. Saving keeps codes and member counts that staff changed meanwhile.
 import type { Link, Schemas } from '../../api/client';
-import type { Preset } from './groups';
+import type { Preset } from '../../subjects/group/groups';
 
 type Slot = Schemas['Slot'];
 

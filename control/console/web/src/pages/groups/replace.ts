@@ -3,8 +3,8 @@
 import { api, onceKey, type Schemas } from '../../api/client';
 import { errorMessage } from '../../api/problem';
 import { settle } from '../../api/settle';
-import { smaller } from '../new/picture';
-import { replaceWords as w } from './replaceWords';
+import { smaller } from '../../subjects/qr/picture';
+import { replaceWords as w } from '../../subjects/group/replaceWords';
 
 export type View = Schemas['SlotView'];
 export type Code = Schemas['ReadCode'];

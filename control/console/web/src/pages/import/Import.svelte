@@ -13,8 +13,8 @@
 	import Tags from '../../parts/Tags.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, listed, number } from '../../text/format';
-	import Choice from '../groups/Choice.svelte';
-	import { fieldName } from '../links/fields';
+	import Choice from '../../parts/Choice.svelte';
+	import { fieldName } from '../../subjects/link/fields';
 	import { Job, type Choice as Choices, type Import } from './job.svelte';
 	import OtherDomain from './OtherDomain.svelte';
 	import RowMessages from './RowMessages.svelte';

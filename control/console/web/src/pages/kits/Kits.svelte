@@ -13,9 +13,9 @@
 	import { escapeControls, listed, moment } from '../../text/format';
 	import { language } from '../../text/language.svelte';
 	import { toField } from '../../text/local';
-	import Choice from '../groups/Choice.svelte';
-	import DomainChoice from '../groups/DomainChoice.svelte';
-	import { isClosed, nameOf, type LiveCode } from '../groups/groups';
+	import Choice from '../../parts/Choice.svelte';
+	import DomainChoice from '../../catalog/DomainChoice.svelte';
+	import { isClosed, nameOf, type LiveCode } from '../../subjects/group/groups';
 	import Made from './Made.svelte';
 	import Undo from './Undo.svelte';
 	import { kitWords as w } from './words';

@@ -3,8 +3,8 @@
 	import { linkPath } from '../../app/route.svelte';
 	import { withoutScheme } from '../../catalog/catalog.svelte';
 	import { day, escapeControls, listed } from '../../text/format';
-	import { timeOf } from '../week/week';
-	import { weekWords } from '../week/words';
+	import { timeOf } from '../../subjects/week/week';
+	import { weekWords } from '../../subjects/week/words';
 	import { kitWords as w } from './words';
 
 	/** What a template makes, or has made. Answers are marked in the texts. */

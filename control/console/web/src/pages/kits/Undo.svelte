@@ -7,7 +7,7 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, listed, number } from '../../text/format';
-	import FormDialog from '../groups/FormDialog.svelte';
+	import FormDialog from '../../parts/FormDialog.svelte';
 	import { kitWords as w } from './words';
 
 	/** Deletes what a template has created, after saying what that is and how often it was visited. */

@@ -11,7 +11,7 @@
 	import { common } from '../../text/common';
 	import Changes from './Changes.svelte';
 	import { body, carryOut, preview, undo, type Job, type Target, type Verb } from './change';
-	import { linksWords as w } from './words';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Changes many links at once, after a preview. */
 	let {

@@ -1,8 +1,8 @@
 <script lang="ts">
 	import { escapeControls } from '../../text/format';
 	import type { Job } from './change';
-	import { editedIn, fieldName, show } from './fields';
-	import { linksWords as w } from './words';
+	import { editedIn, fieldName, show } from '../../subjects/link/fields';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** A bulk change, link by link: its preview or, from the preview of undoing it, what it did. */
 	let { job, past = false }: { job: Job; past?: boolean } = $props();

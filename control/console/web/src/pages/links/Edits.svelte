@@ -9,8 +9,8 @@
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls, listed, moment } from '../../text/format';
 	import Changes from './Changes.svelte';
-	import { fieldName } from './fields';
-	import { linksWords as w } from './words';
+	import { fieldName } from '../../subjects/link/fields';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Changes of many links at once, each with a button to undo it. */
 	type Edit = Schemas['EditJob'];

@@ -1,8 +1,8 @@
 <script lang="ts">
 	import Icon from '../../parts/Icon.svelte';
 	import Menu from '../../parts/Menu.svelte';
-	import { files, type File } from './file';
-	import { linksWords as w } from './words';
+	import { files, type File } from '../../subjects/link/file';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Files about links to download. */
 	let { onfile, side = 'left' }: { onfile: (file: File) => Promise<void>; side?: 'left' | 'right' } = $props();

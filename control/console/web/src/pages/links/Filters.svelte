@@ -12,8 +12,8 @@
 	import { escapeControls, labelled } from '../../text/format';
 	import { who } from '../../text/who';
 	import { tagsOf, type Filter } from './list.svelte';
-	import TagFilter from './TagFilter.svelte';
-	import { linksWords as w } from './words';
+	import TagFilter from '../../subjects/link/TagFilter.svelte';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Search and filters. They are in the address, which can be bookmarked and shared. */
 	let { filter }: { filter: Filter } = $props();

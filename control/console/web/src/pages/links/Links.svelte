@@ -18,14 +18,14 @@
 	import { quote } from '../../text/quote';
 	import type { Target, Verb } from './change';
 	import ChangeDialog from './ChangeDialog.svelte';
-	import { saveFile, type File } from './file';
+	import { saveFile, type File } from '../../subjects/link/file';
 	import FileMenu from './FileMenu.svelte';
 	import Filters from './Filters.svelte';
 	import { restoreList, countAll, filterOf, rememberList, List, optionsOf, orders, type Order } from './list.svelte';
 	import OrderMenu from './OrderMenu.svelte';
 	import Table from './Table.svelte';
 	import Tray from './Tray.svelte';
-	import { linksWords as w } from './words';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	const selected = new SvelteMap<string, Link>();
 	/** All matching links are selected, including those that are not loaded. */
@@ -65,7 +65,7 @@
 	});
 	$effect(() => {
 		if (list.links.length) {
-			void import('../link/Link.svelte').catch(() => undefined); // most open one next
+			void import('./link/Link.svelte').catch(() => undefined); // most open one next
 		}
 	});
 	let restored = before === undefined;

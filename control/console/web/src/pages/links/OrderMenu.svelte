@@ -3,7 +3,7 @@
 	import Icon from '../../parts/Icon.svelte';
 	import Menu from '../../parts/Menu.svelte';
 	import { orders, type Order } from './list.svelte';
-	import { linksWords as w } from './words';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** The sort order. Like the filters, it is in the address. */
 	let { order }: { order: Order } = $props();

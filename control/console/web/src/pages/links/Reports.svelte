@@ -11,8 +11,8 @@
 	import Loading from '../../parts/Loading.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { day, escapeControls } from '../../text/format';
-	import { guestWords as w } from '../signin/guestWords';
-	import { linksWords } from './words';
+	import { guestWords as w } from '../../text/guestWords';
+	import { linksWords } from '../../subjects/link/listWords';
 
 	/** Links that visitors have reported, those with most reports first. */
 	type Report = Schemas['ReportBody'];

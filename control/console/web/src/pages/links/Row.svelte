@@ -8,9 +8,9 @@
 	import Glyph from '../../catalog/Glyph.svelte';
 	import State from '../../parts/State.svelte';
 	import { change, escapeControls, number, percent } from '../../text/format';
-	import Sparkline from '../numbers/Sparkline.svelte';
-	import { condition } from './state';
-	import { linksWords as w } from './words';
+	import Sparkline from '../../parts/Sparkline.svelte';
+	import { condition } from '../../subjects/link/state';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	interface Props {
 		link: Link;

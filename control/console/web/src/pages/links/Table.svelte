@@ -4,8 +4,8 @@
 	import { catalog } from '../../catalog/catalog.svelte';
 	import type { Order } from './list.svelte';
 	import Row from './Row.svelte';
-	import { condition } from './state';
-	import { linksWords as w } from './words';
+	import { condition } from '../../subjects/link/state';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** A virtual table: only rows near the viewport are rendered, so that it scrolls through millions. */
 	interface Props {

@@ -13,7 +13,7 @@
 	import { day, escapeControls } from '../../text/format';
 	import { who } from '../../text/who';
 	import { distinct } from './list.svelte';
-	import { linksWords as w } from './words';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Deleted links, newest first. Their slugs stay reserved. */
 	type Trashed = Schemas['TrashedBody'];

@@ -2,9 +2,9 @@
 	import Button from '../../parts/Button.svelte';
 	import Shortcut from '../../parts/Shortcut.svelte';
 	import type { Verb } from './change';
-	import type { File } from './file';
+	import type { File } from '../../subjects/link/file';
 	import FileMenu from './FileMenu.svelte';
-	import { linksWords as w } from './words';
+	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Actions for the selection. It floats at the bottom, so that the layout does not shift. */
 	let {

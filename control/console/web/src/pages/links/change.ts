@@ -2,7 +2,7 @@
 import { api, onceKey, type Schemas } from '../../api/client';
 import { settle } from '../../api/settle';
 import { fromField } from '../../text/local';
-import { complete } from '../new/address';
+import { complete } from '../../subjects/link/address';
 import type { Filter } from './list.svelte';
 
 export type Verb = 'tag' | 'pause' | 'resume' | 'end' | 'move' | 'orders' | 'delete';

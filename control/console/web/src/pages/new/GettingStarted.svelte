@@ -5,6 +5,7 @@
 	import Icon from '../../parts/Icon.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { catalog, onlyHere } from '../../catalog/catalog.svelte';
+	import { noticeWords } from '../../subjects/qr/noticeWords';
 	import { newWords as w } from './words';
 
 	/** Shown before the first link: other ways to start, and a warning if only this computer can open
@@ -77,7 +78,7 @@
 </section>
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 {#if local}
-	<Note title={w().localOnly}>
+	<Note title={noticeWords().localOnly}>
 		{#if session.may('put-domain')}{w().localOnlyHow}<a class="way" href="/settings/domains">{w().addDomain}</a>{w()
 				.localOnlyEnd}{:else}{w().localOnlyAsk}{/if}
 	</Note>

@@ -15,13 +15,14 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, listed, sentences } from '../../text/format';
-	import { saveFile } from '../links/file';
-	import { linksWords } from '../links/words';
-	import { complete, flaw, type Row } from './address';
+	import { saveFile } from '../../subjects/link/file';
+	import { linksWords } from '../../subjects/link/listWords';
+	import { complete, flaw, type Row } from '../../subjects/link/address';
 	import type { Form } from './form.svelte';
 	import { manyWords as w } from './manyWords';
 	import More from './More.svelte';
-	import { moreWords } from './moreWords';
+	import { moreWords } from '../../subjects/link/moreWords';
+	import { noticeWords } from '../../subjects/qr/noticeWords';
 	import { newWords as n } from './words';
 
 	/** A table of links that are created in one step. */
@@ -160,7 +161,7 @@
 				</Button>{/each}
 			{#if !left.length}<Button onclick={onend}>{w().another}</Button>{/if}
 		</div>
-		{#if onlyHere(made[0]?.short_url ?? '')}<Note>{n().localOnly}</Note>{/if}
+		{#if onlyHere(made[0]?.short_url ?? '')}<Note>{noticeWords().localOnly}</Note>{/if}
 		<ul>
 			{#each made.slice(0, maxRendered) as link (link.id)}
 				<li>

@@ -6,7 +6,7 @@
 	import { templates } from '../../catalog/templates.svelte';
 	import Icon from '../../parts/Icon.svelte';
 	import { extras, type Extra, type Form } from './form.svelte';
-	import { moreWords as w } from './moreWords';
+	import { moreWords as w } from '../../subjects/link/moreWords';
 
 	/** Fields that most links do not need. wrong: what the server says of one. */
 	let { form, wrong = () => undefined }: { form: Form; wrong?: (field: string) => string | undefined } = $props();

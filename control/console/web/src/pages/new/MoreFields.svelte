@@ -4,15 +4,15 @@
 	import Field from '../../parts/Field.svelte';
 	import Tags from '../../parts/Tags.svelte';
 	import { toField } from '../../text/local';
-	import Choice from '../groups/Choice.svelte';
-	import Preview from '../link/Preview.svelte';
-	import Routes from '../link/Routes.svelte';
-	import Shares from '../link/Shares.svelte';
-	import { complete } from './address';
+	import Choice from '../../parts/Choice.svelte';
+	import Preview from '../../subjects/link/Preview.svelte';
+	import Routes from '../../subjects/link/Routes.svelte';
+	import Shares from '../../subjects/link/Shares.svelte';
+	import { complete } from '../../subjects/link/address';
 	import type { Form } from './form.svelte';
-	import { moreWords as w } from './moreWords';
-	import { wrongQuota } from './quota';
-	import UTM from './UTM.svelte';
+	import { moreWords as w } from '../../subjects/link/moreWords';
+	import { wrongQuota } from '../../subjects/link/quota';
+	import UTM from '../../subjects/link/UTM.svelte';
 
 	/** The fields that were opened under "more". */
 	let {

@@ -17,17 +17,18 @@
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Road from '../../parts/Road.svelte';
-	import { complete, flaw, isTable, many, rows, withSchemes, type Row } from './address';
+	import { complete, flaw, isTable, many, rows, withSchemes, type Row } from '../../subjects/link/address';
 	import { Form } from './form.svelte';
 	import { listed, sentences } from '../../text/format';
 	import { language } from '../../text/language.svelte';
 	import More from './More.svelte';
-	import { pictureIn, read } from './picture';
+	import { pictureIn, read } from '../../subjects/qr/picture';
 	import PictureButtons from './PictureButtons.svelte';
 	import Recent from './Recent.svelte';
 	import SlugField from './SlugField.svelte';
 	import GettingStarted from './GettingStarted.svelte';
-	import { clash, moreWords } from './moreWords';
+	import { clash, moreWords } from '../../subjects/link/moreWords';
+	import { noticeWords } from '../../subjects/qr/noticeWords';
 	import { newWords as w } from './words';
 
 	const form = new Form(route.query);
@@ -149,7 +150,7 @@
 			} else if (found[0]) {
 				take(found[0], file.lastModified);
 			} else {
-				urlError = codes ? (codes[0]?.problem ?? w().noCode) : w().notPicture;
+				urlError = codes ? (codes[0]?.problem ?? w().noCode) : noticeWords().notPicture;
 			}
 		} catch (error) {
 			urlError = statusOf(error) === 422 ? w().noCode : errorMessage(error);
@@ -239,7 +240,7 @@
 			{#if Result}<Result {...made} />{:else}<Recent links={[made.link]} />{/if}
 			{#if session.may('list-links') && !example.shown}<Lazy
 					within
-					load={() => import('./VisitorViews.svelte')}
+					load={() => import('../../subjects/visitor/VisitorViews.svelte')}
 					link={made.link}
 				/>{/if}
 		{:else if recent !== undefined}

@@ -4,7 +4,7 @@
 	import { session } from '../../app/session.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import { escapeControls, number } from '../../text/format';
-	import Sparkline from '../numbers/Sparkline.svelte';
+	import Sparkline from '../../parts/Sparkline.svelte';
 	import { newWords as w } from './words';
 
 	let { links }: { links: Link[] } = $props();

@@ -15,8 +15,8 @@
 	import State from '../../parts/State.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, labelled } from '../../text/format';
-	import { draw, lastLook } from '../link/code';
-	import { fieldName, show } from '../links/fields';
+	import { draw, lastLook } from '../../subjects/qr/code';
+	import { fieldName, show } from '../../subjects/link/fields';
 	import { newWords as w } from './words';
 
 	/** A link that was just created. behind: some edges do not have it yet. */
@@ -147,7 +147,7 @@
 		</div>{/if}
 </section>
 {#if styled}
-	<Lazy within load={() => import('../link/Code.svelte')} {link} onclose={() => (styled = false)} />
+	<Lazy within load={() => import('../../subjects/qr/Code.svelte')} {link} onclose={() => (styled = false)} />
 {/if}
 
 <style>

@@ -4,7 +4,7 @@
 	import Dialog from '../../parts/Dialog.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
-	import { read } from './picture';
+	import { read } from '../../subjects/qr/picture';
 	import { newWords as w } from './words';
 
 	/** Scans with the camera until a code contains a URL. Without a camera, or permission to use it,

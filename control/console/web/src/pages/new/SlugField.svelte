@@ -4,7 +4,7 @@
 	import { catalog, host } from '../../catalog/catalog.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Icon from '../../parts/Icon.svelte';
-	import { another } from './address';
+	import { another } from '../../subjects/link/address';
 	import type { Form } from './form.svelte';
 	import { newWords as w } from './words';
 

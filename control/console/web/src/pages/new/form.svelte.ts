@@ -6,10 +6,10 @@ import { session } from '../../app/session.svelte';
 import { catalog } from '../../catalog/catalog.svelte';
 import { meaningOf } from '../../catalog/meaning';
 import { fromField, toField } from '../../text/local';
-import type { Card, Route, Share } from '../link/edit';
-import { complete } from './address';
-import { quotaOf } from './quota';
-import { filled, type UTMValues } from './utm';
+import type { Card, Route, Share } from '../../subjects/link/edit';
+import { complete } from '../../subjects/link/address';
+import { quotaOf } from '../../subjects/link/quota';
+import { filled, type UTMValues } from '../../subjects/link/utm';
 
 type NewLink = Schemas['NewLink'];
 

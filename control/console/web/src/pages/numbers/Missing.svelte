@@ -5,8 +5,8 @@
 	import Button from '../../parts/Button.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls, listed, number } from '../../text/format';
-	import { follow, top, type Top } from './stats';
-	import { numbersWords as w } from './words';
+	import { follow, top, type Top } from '../../subjects/clicks/stats';
+	import { numbersWords as w } from '../../subjects/clicks/words';
 
 	/** What visitors asked for although there is no such link, to make links of it. */
 	const many = 30;

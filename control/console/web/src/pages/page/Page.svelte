@@ -13,10 +13,11 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { fromField, toField } from '../../text/local';
-	import DomainChoice from '../groups/DomainChoice.svelte';
-	import Theirs from '../groups/Theirs.svelte';
-	import { complete } from '../new/address';
-	import { shrink } from './picture';
+	import DomainChoice from '../../catalog/DomainChoice.svelte';
+	import Theirs from '../../subjects/group/Theirs.svelte';
+	import { complete } from '../../subjects/link/address';
+	import { shrink } from '../../subjects/link/picture';
+	import { pictureWords } from '../../subjects/link/pictureWords';
 	import { pageWords as w } from './words';
 
 	/** Makes a page of links, or edits that of a link. */
@@ -150,7 +151,7 @@
 			const made = await shrink(source, most);
 			URL.revokeObjectURL(source);
 			b.picture = made || b.picture;
-			error = made ? undefined : { detail: w().noPicture };
+			error = made ? undefined : { detail: pictureWords().noPicture };
 		}
 	}
 
@@ -192,7 +193,7 @@
 							kind="bare"
 							onclick={() => (b.picture = '')}
 						>
-							{w().without}
+							{pictureWords().without}
 						</Button>{/if}
 					<label>
 						{w().picture}<input

@@ -10,9 +10,9 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { idOf } from '../../text/id';
-	import Choice from '../groups/Choice.svelte';
-	import { another } from '../new/address';
-	import { resultsWords as w } from './words';
+	import Choice from '../../parts/Choice.svelte';
+	import { another } from '../../subjects/link/address';
+	import { resultsWords as w } from '../../subjects/results/words';
 
 	/** Makes or changes a campaign. What the form does not ask for, such as links by name, stays. done
 	 * learns whether orders have become the goal, which the shop must report. A new one is of a tag, if there is one. */

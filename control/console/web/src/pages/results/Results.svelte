@@ -11,14 +11,14 @@
 	import { orphanWords } from '../../parts/orphanWords';
 	import State from '../../parts/State.svelte';
 	import { dayRange, escapeControls } from '../../text/format';
-	import TagFilter from '../links/TagFilter.svelte';
-	import DeleteDialog from '../settings/DeleteDialog.svelte';
-	import { settingsWords } from '../settings/words';
+	import TagFilter from '../../subjects/link/TagFilter.svelte';
+	import DeleteDialog from '../../parts/DeleteDialog.svelte';
+	import { itemWords } from '../../text/itemWords';
 	import Campaign from './Campaign.svelte';
-	import Figures from './Figures.svelte';
+	import Figures from '../../subjects/results/Figures.svelte';
 	import Place from './Place.svelte';
 	import { stageOf, type Stage } from './stage';
-	import { resultsWords as w } from './words';
+	import { resultsWords as w } from '../../subjects/results/words';
 
 	/** The results of a campaign, of the links in the address, or of everything. */
 	let { name = '' }: { name?: string } = $props();
@@ -140,7 +140,7 @@
 {#key JSON.stringify(of)}<Figures {of} onread={(results) => (stage = results && stageOf(results))} />{/key}
 
 {#if removing}<DeleteDialog
-		title={settingsWords().removeAsk(escapeControls(title))}
+		title={itemWords().removeAsk(escapeControls(title))}
 		how={w().removeHow}
 		onyes={remove}
 		onclose={() => (removing = false)}

@@ -10,9 +10,9 @@
 	import Note from '../../parts/Note.svelte';
 	import Road from '../../parts/Road.svelte';
 	import { dayRange, escapeControls, lastDay } from '../../text/format';
-	import { signInWords } from '../signin/words';
-	import Judgement from './Judgement.svelte';
-	import { resultsWords as w } from './words';
+	import { passwordWords } from '../../text/passwordWords';
+	import Judgement from '../../subjects/results/Judgement.svelte';
+	import { resultsWords as w } from '../../subjects/results/words';
 
 	/** Results as clients and sponsors see them, without signing in. The key follows the # of the address, which
 	 * browsers send to nobody. */
@@ -75,7 +75,7 @@
 				oninput={() => (tried = false)}
 			>
 				<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>
-					{shown ? signInWords().hide : signInWords().show}
+					{shown ? passwordWords().hide : passwordWords().show}
 				</button>
 			</Field>
 			<Button kind="main" type="submit" large>{w().see}</Button>

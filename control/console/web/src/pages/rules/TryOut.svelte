@@ -5,7 +5,7 @@
 	import Button from '../../parts/Button.svelte';
 	import { escapeControls } from '../../text/format';
 	import { recall, keep } from '../../app/draft';
-	import { visitors, visitorWords } from '../new/visitors';
+	import { visitors, visitorWords } from '../../subjects/visitor/visitors';
 	import { outcome, rulesWords as w } from './words';
 
 	interface Props {

@@ -12,8 +12,9 @@
 	import { common } from '../../text/common';
 	import { escapeControls } from '../../text/format';
 	import { idOf } from '../../text/id';
-	import DeleteDialog from './DeleteDialog.svelte';
-	import SettingsList from './SettingsList.svelte';
+	import DeleteDialog from '../../parts/DeleteDialog.svelte';
+	import SettingsList from '../../parts/SettingsList.svelte';
+	import { itemWords } from '../../text/itemWords';
 	import { settingsWords as w } from './words';
 
 	type List = Schemas['BlocklistBody'];
@@ -143,7 +144,11 @@
 		{#if !list}<Field
 				label={w().name}
 				bind:value={name}
-				error={name.trim() && !idOf(name) ? w().noId : isTaken(wrong) ? w().taken(idOf(name)) : undefined}
+				error={name.trim() && !idOf(name)
+					? w().noId
+					: isTaken(wrong)
+						? itemWords().taken(idOf(name))
+						: undefined}
 				oninput={() => (wrong = undefined)}
 			/>{/if}
 		<Field
@@ -179,7 +184,7 @@
 						edited = undefined;
 					}}
 				>
-					{w().remove}
+					{itemWords().remove}
 				</Button>{/if}
 			<Button kind="bare" busy={busy === 'look'} disabled={!idOf(name)} onclick={() => put(list, true)}>
 				{w().blocklists.preview}
@@ -193,7 +198,7 @@
 {#if gone}
 	{@const list = gone}
 	<DeleteDialog
-		title={w().removeAsk(list.name)}
+		title={itemWords().removeAsk(list.name)}
 		how={w().blocklists.removeHow}
 		onyes={() => remove(list)}
 		onclose={() => (gone = undefined)}

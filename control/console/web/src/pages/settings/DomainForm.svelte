@@ -12,6 +12,7 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { ownZone, zoneHint, zoneName, zoneOf, zones } from '../../text/zone';
+	import { itemWords } from '../../text/itemWords';
 	import { settingsWords as w } from './words';
 
 	/** Edits a domain; null: adds one. */
@@ -89,7 +90,7 @@
 			label={w().domains.name}
 			bind:value={name}
 			help={w().domains.nameHelp}
-			error={isTaken(error) ? w().taken(host) : undefined}
+			error={isTaken(error) ? itemWords().taken(host) : undefined}
 			oninput={() => (error = undefined)}
 		/>
 		{#if host.includes('.')}<Note title={w().domains.dns}>{w().domains.dnsHow(host)}</Note>{/if}

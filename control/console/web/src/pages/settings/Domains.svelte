@@ -6,7 +6,7 @@
 	import { zoneName } from '../../text/zone';
 	import Checklist from './Checklist.svelte';
 	import DomainForm from './DomainForm.svelte';
-	import SettingsList from './SettingsList.svelte';
+	import SettingsList from '../../parts/SettingsList.svelte';
 	import { settingsWords as w } from './words';
 
 	let domains: Domain[] | undefined = $state.raw();

@@ -14,10 +14,11 @@
 	import { escapeControls } from '../../text/format';
 	import { idOf } from '../../text/id';
 	import Applicants from './Applicants.svelte';
-	import DeleteDialog from './DeleteDialog.svelte';
+	import DeleteDialog from '../../parts/DeleteDialog.svelte';
 	import Mail from './Mail.svelte';
 	import { providerWords as p } from './providerWords';
-	import SettingsList from './SettingsList.svelte';
+	import SettingsList from '../../parts/SettingsList.svelte';
+	import { itemWords } from '../../text/itemWords';
 	import { settingsWords as w } from './words';
 
 	type Provider = Schemas['ProviderBody'];
@@ -171,7 +172,7 @@
 				label={w().name}
 				bind:value={f.name}
 				help={p().nameHelp}
-				error={badName ? p().nameHelp : isTaken(wrong) ? w().taken(f.name) : undefined}
+				error={badName ? p().nameHelp : isTaken(wrong) ? itemWords().taken(f.name) : undefined}
 				oninput={() => ([wrong, badName] = [undefined, false])}
 			/>
 			<Segments
@@ -252,7 +253,7 @@
 						edited = undefined;
 					}}
 				>
-					{w().remove}
+					{itemWords().remove}
 				</Button>{/if}
 			<Button onclick={() => (edited = undefined)}>{common().cancel}</Button>
 			<Button
@@ -269,7 +270,7 @@
 {#if gone}
 	{@const one = gone}
 	<DeleteDialog
-		title={w().removeAsk(one.name)}
+		title={itemWords().removeAsk(one.name)}
 		how={p().removeHow}
 		onyes={() => remove(one)}
 		onclose={() => (gone = undefined)}

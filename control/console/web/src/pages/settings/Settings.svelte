@@ -1,12 +1,12 @@
 <script lang="ts">
 	import { session } from '../../app/session.svelte';
 	import Tabs from '../../parts/Tabs.svelte';
-	import People from '../people/People.svelte';
+	import People from './people/People.svelte';
 	import Blocklists from './Blocklists.svelte';
 	import Domains from './Domains.svelte';
 	import Providers from './Providers.svelte';
 	import Templates from './Templates.svelte';
-	import Tokens from './Tokens.svelte';
+	import Tokens from '../../subjects/access/Tokens.svelte';
 	import Webhooks from './Webhooks.svelte';
 	import { settingsWords as w } from './words';
 

@@ -14,14 +14,15 @@
 	import Tags from '../../parts/Tags.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls, listed } from '../../text/format';
-	import Preview from '../link/Preview.svelte';
-	import { linkWords } from '../link/words';
-	import { fieldName } from '../links/fields';
-	import { moreWords } from '../new/moreWords';
-	import { quotaOf, wrongQuota } from '../new/quota';
-	import { filled, utmParts } from '../new/utm';
-	import DeleteDialog from './DeleteDialog.svelte';
-	import SettingsList from './SettingsList.svelte';
+	import Preview from '../../subjects/link/Preview.svelte';
+	import { linkWords } from '../../subjects/link/words';
+	import { fieldName } from '../../subjects/link/fields';
+	import { moreWords } from '../../subjects/link/moreWords';
+	import { quotaOf, wrongQuota } from '../../subjects/link/quota';
+	import { filled, utmParts } from '../../subjects/link/utm';
+	import DeleteDialog from '../../parts/DeleteDialog.svelte';
+	import SettingsList from '../../parts/SettingsList.svelte';
+	import { itemWords } from '../../text/itemWords';
 	import { settingsWords as w } from './words';
 
 	/** What new links begin with. What a template has besides the fields of the form, it keeps. */
@@ -202,7 +203,7 @@
 						edited = undefined;
 					}}
 				>
-					{w().remove}
+					{itemWords().remove}
 				</Button>{/if}
 			<Button onclick={() => (edited = undefined)}>{common().cancel}</Button>
 			<Button
@@ -219,7 +220,7 @@
 {#if gone}
 	{@const template = gone}
 	<DeleteDialog
-		title={w().removeAsk(nameOf(template))}
+		title={itemWords().removeAsk(nameOf(template))}
 		how={w().templates.removeHow}
 		onyes={() => remove(template)}
 		onclose={() => (gone = undefined)}

@@ -17,8 +17,9 @@
 	import { escapeControls, moment } from '../../text/format';
 	import { language } from '../../text/language.svelte';
 	import { idOf } from '../../text/id';
-	import DeleteDialog from './DeleteDialog.svelte';
-	import SettingsList from './SettingsList.svelte';
+	import DeleteDialog from '../../parts/DeleteDialog.svelte';
+	import SettingsList from '../../parts/SettingsList.svelte';
+	import { itemWords } from '../../text/itemWords';
 	import { settingsWords as w } from './words';
 
 	type Webhook = Schemas['WebhookBody'];
@@ -163,7 +164,11 @@
 		{#if !hook}<Field
 				label={w().name}
 				bind:value={name}
-				error={name.trim() && !idOf(name) ? w().noId : isTaken(wrong) ? w().taken(idOf(name)) : undefined}
+				error={name.trim() && !idOf(name)
+					? w().noId
+					: isTaken(wrong)
+						? itemWords().taken(idOf(name))
+						: undefined}
 				oninput={() => (wrong = undefined)}
 			/>{/if}
 		<Segments label={w().webhooks.format} bind:value={format} options={Object.entries(w().webhooks.formats)} />
@@ -208,7 +213,7 @@
 						edited = undefined;
 					}}
 				>
-					{w().remove}
+					{itemWords().remove}
 				</Button>
 				<Button kind="bare" onclick={() => put(hook, !hook.paused)}>
 					{hook.paused ? w().webhooks.resume : w().webhooks.pause}
@@ -229,7 +234,7 @@
 {#if gone}
 	{@const hook = gone}
 	<DeleteDialog
-		title={w().removeAsk(hook.name)}
+		title={itemWords().removeAsk(hook.name)}
 		how={w().webhooks.removeHow}
 		onyes={() => remove(hook)}
 		onclose={() => (gone = undefined)}

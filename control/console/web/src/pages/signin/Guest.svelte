@@ -9,9 +9,9 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { day, escapeControls } from '../../text/format';
-	import Choice from '../groups/Choice.svelte';
+	import Choice from '../../parts/Choice.svelte';
 	import Front from './Front.svelte';
-	import { guestWords as w } from './guestWords';
+	import { guestWords as w } from '../../text/guestWords';
 
 	/** Makes a link for somebody who has not signed in, on domains that are open to everybody. */
 	let domains: Schemas['GuestDomain'][] | undefined = $state.raw();

@@ -9,7 +9,7 @@
 	import { common } from '../../text/common';
 	import { escapeControls } from '../../text/format';
 	import Front from './Front.svelte';
-	import { guestWords as w, type Reason } from './guestWords';
+	import { guestWords as w, type Reason } from '../../text/guestWords';
 
 	/** Takes a visitor's report. The page that shows where a link leads gives its address after the #. */
 	const [domain = '', slug = ''] = decoded(location.hash.slice(1)).split(/\/(.*)/s);

@@ -11,6 +11,7 @@
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
 	import { ways } from './ways.svelte';
+	import { passwordWords } from '../../text/passwordWords';
 	import { signInWords as w } from './words';
 
 	type Input = HTMLInputElement | HTMLTextAreaElement | undefined;
@@ -122,7 +123,7 @@
 			oninput={() => (error = undefined)}
 		>
 			<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>
-				{shown ? w().hide : w().show}
+				{shown ? passwordWords().hide : passwordWords().show}
 			</button>
 		</Field>
 		<Button kind="main" type="submit" large {busy}>{w().signIn}</Button>

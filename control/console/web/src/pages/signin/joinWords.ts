@@ -1,5 +1,5 @@
 import { words } from '../../text/language.svelte';
-import type { Kind } from '../people/roles';
+import type { Kind } from '../../subjects/access/roles';
 
 export const joinWords = words({
 	en: {

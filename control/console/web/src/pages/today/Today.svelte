@@ -11,11 +11,11 @@
 	import Road from '../../parts/Road.svelte';
 	import { day, escapeControls, moment, number, percent, weekday } from '../../text/format';
 	import { toField } from '../../text/local';
-	import { partnerWords } from '../customers/partnerWords';
-	import { accessOf, byName, dueOf, slotPath, type LiveCode } from '../groups/groups';
-	import { replaceWords } from '../groups/replaceWords';
-	import { careWords, groupWords } from '../groups/words';
-	import { top, totals } from '../numbers/stats';
+	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
+	import { accessOf, byName, dueOf, slotPath, type LiveCode } from '../../subjects/group/groups';
+	import { replaceWords } from '../../subjects/group/replaceWords';
+	import { careWords, groupWords } from '../../subjects/group/words';
+	import { top, totals } from '../../subjects/clicks/stats';
 	import {
 		groupsOf,
 		linkFrom,
@@ -26,9 +26,9 @@
 		type Group,
 		type Shown,
 		type Week,
-	} from '../week/week';
-	import Send from './Send.svelte';
-	import { todayWords as w } from './words';
+	} from '../../subjects/week/week';
+	import Send from '../../subjects/week/Send.svelte';
+	import { todayWords as w } from '../../subjects/week/todayWords';
 
 	/** What somebody who runs groups does each morning, one thing after the other. */
 	const dayAgo = (days: number) => toField(new Date(Date.now() - days * 86_400_000)).slice(0, 10);
@@ -251,14 +251,14 @@
 						<li>
 							<div>
 								<strong>{escapeControls(p.title)}</strong><br /><span class="warn">
-									{partnerWords().waiting(p.undecided ?? 0)}
+									{partnerNoticeWords().waiting(p.undecided ?? 0)}
 								</span>
 							</div>
 							<Button
 								kind={first === 'partner' && i === 0 ? 'main' : 'tool'}
 								href="/customers/partners/{p.partner}?month={p.undecided_from}"
 							>
-								{partnerWords().review}
+								{partnerNoticeWords().review}
 							</Button>
 						</li>
 					{/each}

@@ -11,11 +11,11 @@
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
 	import Tags from '../../parts/Tags.svelte';
-	import DomainChoice from '../groups/DomainChoice.svelte';
-	import { nameOf, type LiveCode } from '../groups/groups';
-	import Theirs from '../groups/Theirs.svelte';
+	import DomainChoice from '../../catalog/DomainChoice.svelte';
+	import { nameOf, type LiveCode } from '../../subjects/group/groups';
+	import Theirs from '../../subjects/group/Theirs.svelte';
 	import { common } from '../../text/common';
-	import { readPicture, storePicture } from './ownPicture';
+	import { readPicture, storePicture } from '../../subjects/week/ownPicture';
 	import {
 		fromForm,
 		hasLink,
@@ -26,8 +26,8 @@
 		type Entry,
 		type FormEntry,
 		type Week,
-	} from './week';
-	import { weekWords as w } from './words';
+	} from '../../subjects/week/week';
+	import { weekWords as w } from '../../subjects/week/words';
 
 	/** Creates a week, or edits one; its link stays the same. */
 	let { week, ondone }: { week: Week | undefined; ondone: (saved?: boolean) => void } = $props();

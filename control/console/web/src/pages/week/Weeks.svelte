@@ -12,13 +12,13 @@
 	import Note from '../../parts/Note.svelte';
 	import { day, escapeControls } from '../../text/format';
 	import { zoneName } from '../../text/zone';
-	import Tabs from '../groups/Tabs.svelte';
-	import Send from '../today/Send.svelte';
-	import { todayWords } from '../today/words';
+	import Tabs from '../../subjects/group/Tabs.svelte';
+	import Send from '../../subjects/week/Send.svelte';
+	import { todayWords } from '../../subjects/week/todayWords';
 	import Edit from './Edit.svelte';
-	import { byName } from '../groups/groups';
-	import { groupsOf, postIn, sameEntry, timeOf, type Shown, type Week } from './week';
-	import { weekWords as w } from './words';
+	import { byName } from '../../subjects/group/groups';
+	import { groupsOf, postIn, sameEntry, timeOf, type Shown, type Week } from '../../subjects/week/week';
+	import { weekWords as w } from '../../subjects/week/words';
 
 	let weeks: Week[] | undefined = $state.raw();
 	let error: unknown = $state.raw();
