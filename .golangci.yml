@@ -18,7 +18,17 @@ linters:
     - sloglint
     - depguard
     - nolintlint
+    - lll
+    - gocognit
+    - nestif
   settings:
+    lll:
+      line-length: 120
+      tab-width: 4
+    gocognit:
+      min-complexity: 20
+    nestif:
+      min-complexity: 5
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -57,6 +67,13 @@ linters:
       # A test may compare with == what it has just made itself.
       - path: _test\.go
         linters: [errorlint]
+      # Width, nesting and complexity hold in the packages that were written or rewritten with them in mind.
+      - linters: [lll, gocognit, nestif]
+        path-except: |-
+          ^(control/(lib/repeat|manual))/[^/]*$
+      # The text of a message or of a field's description stays in one piece, so that it can be searched for.
+      - linters: [lll]
+        source: '^[^"]*("[^"]*"[^"]*)*"[^"]{40,}"'
 formatters:
   enable: [gofumpt, gci]
   settings:

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"suodi/control"
-	"suodi/control/api"
+	"suodi/control/api/endpoint"
 )
 
 // If a node fails while it commits a change, the answer says that the outcome is unknown. Later
@@ -29,10 +29,10 @@ func TestClusterOutcomeUnknown(t *testing.T) {
 	}
 	defer func() { _ = s.Close() }() // fails on the broken store
 	broken.Store(true)
-	if got := ask(t, s, "POST", "/v1/links", `{"url":"https://example.org/"}`, 503); !strings.Contains(got, api.OutcomeUnknown) {
+	if got := ask(t, s, "POST", "/v1/links", `{"url":"https://example.org/"}`, 503); !strings.Contains(got, endpoint.OutcomeUnknown) {
 		t.Errorf("the change during which the node fails: %s", got)
 	}
-	if got := ask(t, s, "POST", "/v1/links", `{"url":"https://example.org/"}`, 503); strings.Contains(got, api.OutcomeUnknown) {
+	if got := ask(t, s, "POST", "/v1/links", `{"url":"https://example.org/"}`, 503); strings.Contains(got, endpoint.OutcomeUnknown) {
 		t.Errorf("the change after that: %s", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -36,6 +37,11 @@ var houseLists = []allowed{
 		},
 		"an edge needs only the feed and compiled filters: code that it does not link cannot be attacked",
 	},
+	{
+		"suodi/control/protocol/...",
+		[]string{"suodi/control/lib/...", "suodi/wasm/abi", "suodi/wasm/visit/..."},
+		"edges link what both sides must agree on, and nothing of how a control plane works",
+	},
 	{"suodi/control/client/...", []string{"suodi/control/protocol/link"}, "the API's client knows only the API, like any other client"},
 	{"suodi/control/protocol/link/...", nil, "all packages share these types: whatever they imported, every package would"},
 	{"suodi/wasm/abi/...", nil, "guests share the byte layout, and have only the standard library"},
@@ -55,14 +61,26 @@ type forbidden struct {
 
 // houseRules forbid imports where a list of allowed ones would only repeat the code. Other
 // imports are allowed.
-var houseRules = []forbidden{
+var houseRules = append(featureRules(), []forbidden{
 	{
 		from: "suodi/control/...", to: []string{"suodi/edge/...", "suodi/bench/..."}, through: true,
 		reason: "a control plane runs without an edge; suodi dev starts one as a process",
 	},
 	{
-		from: "suodi/...", except: []string{"suodi/control", "suodi/control/api/..."}, to: []string{"suodi/control/api/..."},
+		from:   "suodi/...",
+		except: append(featurePackages(), "suodi/control", "suodi/control/api/..."),
+		to:     append(featurePackages(), "suodi/control/api/..."),
 		reason: "only a node serves the API; all others use it through control/client",
+	},
+	{
+		from:   "suodi/control/lib/...",
+		except: []string{"suodi/control/lib/configfile"}, // It suggests keys with link.Nearest.
+		to:     []string{"suodi/..."},
+		reason: "these packages know nothing of the product",
+	},
+	{
+		from: "suodi/control/api/endpoint", to: []string{"suodi/control/feature/..."}, through: true,
+		reason: "every feature stands on endpoint, and hands it what it must know",
 	},
 	{
 		from: "suodi/control/feature/transfer/bulk/...", to: []string{"suodi/control/leader/...", "suodi/control/cluster/..."}, through: true,
@@ -114,6 +132,54 @@ var houseRules = []forbidden{
 		from: "suodi/...", except: []string{"suodi/bench/..."}, to: []string{"suodi/bench/..."},
 		reason: "no package imports bench: it tests from outside",
 	},
+}...)
+
+// features are the folders of control/feature, in the order in which they may use each other.
+var features = []string{
+	"links", "stats", "transfer", "domains", "filters", "groups", "campaigns", "customers", "kits", "partners",
+	"people", "webhooks", "fleet",
+}
+
+// featurePackages returns the packages with the features' handlers.
+func featurePackages() []string {
+	var packages []string
+	for _, name := range features {
+		packages = append(packages, "suodi/control/feature/"+name)
+	}
+	return packages
+}
+
+// featureRules returns the borders of all features.
+func featureRules() []forbidden {
+	packages := featurePackages()
+	rules := []forbidden{{
+		from: "suodi/control/feature/...", except: packages, through: true,
+		to:     []string{"suodi/control/api/...", "github.com/danielgtaylor/huma/v2/..."},
+		reason: "a feature's rules know no request, so that they are tested without a server and serve the leader too",
+	}}
+	for i, feature := range packages {
+		rules = append(rules, forbidden{
+			from: feature, to: packages[i+1:],
+			reason: "features use each other in one order; the other way round, hand in a function",
+		})
+	}
+	return rules
+}
+
+// TestFeaturesAreListed keeps a new feature from standing outside the order.
+func TestFeaturesAreListed(t *testing.T) {
+	t.Parallel()
+	entries, err := os.ReadDir("../../control/feature")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var folders []string
+	for _, entry := range entries {
+		folders = append(folders, entry.Name())
+	}
+	if want := slices.Sorted(slices.Values(features)); !slices.Equal(folders, want) {
+		t.Errorf("control/feature has %q, and the import rules know %q", folders, want)
+	}
 }
 
 // outsiders limit the third-party modules of packages to those listed. The standard library is
@@ -310,6 +376,21 @@ func TestImportRules(t *testing.T) {
 		{"edge imports an unlisted package indirectly", map[string]string{"suodi/edge": "suodi/control/protocol/feed", "suodi/control/protocol/feed": "suodi/control/new"}, "suodi/edge → suodi/control/protocol/feed → suodi/control/new: an edge needs only"},
 		{"the client knows the API's types", map[string]string{"suodi/control/client": "suodi/control/api"}, "suodi/control/client → suodi/control/api: the API's client knows"},
 		{"the command line knows the API", map[string]string{"suodi/control/cli/links": "suodi/control/api"}, "suodi/control/cli/links → suodi/control/api: only a node serves"},
+		{
+			"a rule knows requests",
+			map[string]string{"suodi/control/feature/partners/partner": "suodi/control/api/endpoint"},
+			"suodi/control/feature/partners/partner → suodi/control/api/endpoint: a feature's rules know no request",
+		},
+		{
+			"features use each other out of order",
+			map[string]string{"suodi/control/feature/links": "suodi/control/feature/groups"},
+			"suodi/control/feature/links → suodi/control/feature/groups: features use each other in one order",
+		},
+		{
+			"the kernel knows a feature",
+			map[string]string{"suodi/control/api/endpoint": "suodi/control/feature/transfer/bulk"},
+			"suodi/control/api/endpoint → suodi/control/feature/transfer/bulk: every feature stands on endpoint",
+		},
 		{"the catalog changes many links", map[string]string{"suodi/control/state/catalog": "suodi/control/feature/transfer/bulk"}, "suodi/control/state/catalog → suodi/control/feature/transfer/bulk: arrows run"},
 		{"the cluster knows its leader's work", map[string]string{"suodi/control/cluster": "suodi/control/leader"}, "suodi/control/cluster → suodi/control/leader: a node is a member"},
 		{"control knows the edge", map[string]string{"suodi/control/api": "suodi/edge/page"}, "suodi/control/api → suodi/edge/page: a control plane runs without"},

@@ -11,64 +11,34 @@ import (
 	"sync/atomic"
 	"time"
 
+
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"suodi/control/access/auth"
 	"suodi/control/access/signin"
+	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/rollout"
-	"suodi/control/feature/transfer/bulk"
-	"suodi/control/leader/linkcheck"
+	"suodi/control/feature/fleet"
+	"suodi/control/feature/people"
 	"suodi/control/lib/country"
-	"suodi/control/lib/dial"
 	"suodi/control/protocol/clicks"
-	"suodi/control/protocol/feed"
-	"suodi/control/protocol/feed/feedpb"
-	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
 	"suodi/control/state/details"
 	"suodi/control/state/search"
-	"suodi/control/state/statepb"
-	"suodi/raftstore"
 )
-
-// Backend is the control plane as the API uses it.
-type Backend interface {
-	// Propose stamps a command with the time, replicates it and returns the result of applying it.
-	Propose(ctx context.Context, command *statepb.Command) (*statepb.Result, error)
-	// ProposeOn is Propose for a command that was checked against the view of the
-	// catalog with this mark; nil: against none. When the catalog has changed since, it
-	// fails with peer.ErrStaleCatalog and proposes nothing.
-	ProposeOn(ctx context.Context, catalog []byte, command *statepb.Command) (*statepb.Result, error)
-	// ReadLatest calls read with a view of the state that has everything acknowledged before the call.
-	ReadLatest(ctx context.Context, read func(raftstore.Reader) error) error
-	// ReadLocal calls read with this node's own view of the state, which may lag behind.
-	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
-	// Edges lists the connected edges.
-	Edges() []feed.Edge
-	// Fleet returns the revision of the last change that is sent to edges, and a channel
-	// that is closed when the result of Edges has changed.
-	Fleet() (head link.Revision, changed <-chan struct{}, err error)
-	// Closing is closed when long-running responses must end.
-	Closing() <-chan struct{}
-	// WaitEdges waits until every connected edge has a revision, and returns
-	// the ids of those that have not when ctx ends.
-	WaitEdges(ctx context.Context, revision link.Revision) (behind []string)
-	// Ask sends a question to one connected edge, any when edge is empty, as feed.Server does.
-	Ask(ctx context.Context, edge string, ask *feedpb.Ask) (*feedpb.Answer, error)
-}
 
 // Config configures the API; zero means the default.
 type Config struct {
-	Backend  Backend
+	Backend  endpoint.Backend
 	Node     string // this node's id
 	Version  string // of the program, for display
 	Logger   *slog.Logger
 	Gatherer prometheus.Gatherer // of /metrics; nil: that is not served
 	// Registerer gets the API's own metrics; nil: there are none.
 	Registerer prometheus.Registerer
-	Cluster    Cluster // nil: its operations are not served
+	Cluster    fleet.Cluster // nil: its operations are not served
 	// Now is the cluster's time, by which clicks are counted; default time.Now.
 	Now func() time.Time
 	// WaitingClicks returns the clicks on some subjects that edges have counted and not sent yet. Called
@@ -97,7 +67,7 @@ type Config struct {
 	// Country knows where addresses are; nil: no address is known.
 	Country *country.Database
 	// Keys encrypt the secrets that are stored. Required.
-	Keys SealingKeys
+	Keys people.SealingKeys
 	// Named connects to the services that users name, to compare imported links with them; nil:
 	// links cannot be compared.
 	Named http.RoundTripper
@@ -120,56 +90,23 @@ type Console interface {
 	Answers(r *http.Request) bool
 }
 
-// service is the state that handlers share.
+// service is the state of one API: what stands before every handler, and the features behind it.
 type service struct {
-	backend  Backend
-	runner   rollout.Runner
-	logger   *slog.Logger
-	pictures chan struct{} // semaphore for uploaded pictures that are being processed
-	bulk     *bulk.Jobs
-	node     string // this node's id
-	throttle *auth.Throttle
-	limiter  auth.Limiter
-	// guestLimits limits what people do who have not signed in, by operation and address.
-	guestLimits auth.Limiter
-	accounts    auth.Accounts
-	pageLocks   pageLocks
-	// passwords checks those of users.
-	passwords *signin.Passwords
-	needs     map[string]need // what operations require, by pattern
-	uses      uses
-	refused   refusedRequests
-	metrics   *metrics
-	catalog   *catalog.Cache
-	search    *search.Index
-	details   *details.Store
-	now       func() time.Time // the cluster's
-	waiting   waitingClicks
-	reporting atomic.Int64 // requests with an order
-	busy      atomic.Int64 // the second in which it was last logged that the cluster cannot answer now
-	shared    sharedPages
-	sold      soldDays
-	audiences audiences
-	owed      sync.Map         // *partnerOwed by the partner's name
-	said      map[string]int64 // days on which this node looked at announcements; only announceUntil uses it
-	visits    visitWatch
-	// builtLists is what listsOf keeps: a map[string]builtList.
-	builtLists atomic.Value
-	handlers   map[string]any // of operations, by id: see register
+	*endpoint.Core
+	features
 
-	webhookAddresses func(netip.AddrPort) bool // Config.WebhookAddresses
-	serviceAddresses func(netip.AddrPort) bool // Config.ServiceAddresses
-	proxies          []netip.Prefix            // Config.Proxies
-	country          *country.Database         // Config.Country
-	keys             SealingKeys
-	services         *dial.Dialer // for providers and mail servers
-	providers        *signin.Providers
-	letters          chan func(context.Context) error // that strangers have asked for: see sendLetters
-	consoleURL       string                           // Config.ConsoleURL
-	named            http.RoundTripper                // Config.Named
-	example          Example                          // Config.Example
-	lookUp           *linkcheck.Checker               // requests destinations of new links; nil without named
-	agent            string                           // User-Agent of our requests to them
+	operations *endpoint.Operations
+	// needs has what operations require, by their pattern.
+	needs map[string]need
+	// limiter keeps tokens to their rates.
+	limiter auth.Limiter
+	uses    uses
+	metrics *metrics
+	// busy is the second in which it was last logged that the cluster cannot answer now.
+	busy atomic.Int64
+
+	proxies []netip.Prefix // Config.Proxies
+	example Example        // Config.Example
 }
 
 // exactNames makes the API framework refuse fields whose names differ in case: encoding/json
@@ -178,8 +115,6 @@ type service struct {
 var exactNames = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
 
 const (
-	maxBody      = 1 << 20 // bytes, for operations that set no other limit
-	bodyTimeout  = 30 * time.Second
 	readyTimeout = 2 * time.Second
 	noteEvery    = time.Minute
 )
@@ -197,137 +132,120 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) { a.handler.Serv
 // New returns the API. It serves at once; Run must be running as well.
 func New(config Config) *API {
 	exactNames()
-	logger := cmp.Or(config.Logger, slog.New(slog.DiscardHandler))
+	config = config.withDefaults()
 	s := &service{
-		backend: guarded{config.Backend}, runner: config.Runner, logger: logger, pictures: make(chan struct{}, picturesAtOnce),
-		throttle: auth.NewThrottle(), passwords: signin.NewPasswords(cmp.Or(config.PasswordMemory, signin.Memory)), webhookAddresses: config.WebhookAddresses, node: config.Node, catalog: catalog.NewCache(), search: cmp.Or(config.Search, &search.Index{}), details: cmp.Or(config.Details, &details.Store{}), handlers: map[string]any{}, said: map[string]int64{},
-		waiting: waitingClicks{ask: config.WaitingClicks}, named: config.Named, agent: "Suodi/" + config.Version, now: config.Now,
+		Core:       newCore(config),
+		operations: endpoint.NewOperations(nil),
+		metrics:    newMetrics(config.Registerer),
+		proxies:    config.Proxies,
+		example:    config.Example,
 	}
-	s.example, s.audiences.wanted = config.Example, make(chan struct{}, 1)
-	s.lookUp = newLookUp(s.named, s.agent)
-	if s.now == nil {
-		s.now = time.Now
-	}
-	s.metrics = newMetrics(config.Registerer)
-	s.keys, s.serviceAddresses, s.services = config.Keys, config.ServiceAddresses, dial.New(dial.Config{Allow: config.ServiceAddresses})
-	s.providers = signin.NewProviders(s.services.Transport())
-	s.letters, s.consoleURL = make(chan func(context.Context) error, maxLetters), config.ConsoleURL
-	s.proxies, s.country = config.Proxies, cmp.Or(config.Country, &country.Database{})
-	s.bulk = bulk.New(s.backend, s.catalog, config.Node)
-	if s.runner == nil {
-		s.runner = rollout.HostRunner{}
-	}
-	mux := http.NewServeMux()
-
-	s.registerAll(&operations{handlers: s.handlers}, config.Cluster)
-	described := describe(variant{config.Version, config.Cluster != nil}, func(all *operations) { s.registerAll(all, config.Cluster) })
+	s.features = newFeatures(s.Core, config, s.permitted)
+	s.registerAll(s.operations)
+	described := describe(variant{version: config.Version, cluster: config.Cluster != nil}, s.registerAll)
 	s.needs = described.needs
+	mux := s.newMux(config, described)
+	return &API{service: s, handler: s.guard(mux, config), noteEvery: config.NoteEvery}
+}
+
+func (c Config) withDefaults() Config {
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	c.Details = cmp.Or(c.Details, &details.Store{})
+	c.Search = cmp.Or(c.Search, &search.Index{})
+	c.Country = cmp.Or(c.Country, &country.Database{})
+	c.PasswordMemory = cmp.Or(c.PasswordMemory, signin.Memory)
+	c.NoteEvery = cmp.Or(c.NoteEvery, noteEvery)
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	return c
+}
+
+func newCore(config Config) *endpoint.Core {
+	return &endpoint.Core{
+		Backend:    endpoint.Guard(config.Backend),
+		Catalog:    catalog.NewCache(),
+		Search:     config.Search,
+		Waiting:    endpoint.WaitingClicks{Ask: config.WaitingClicks},
+		Country:    config.Country,
+		Now:        config.Now,
+		Logger:     config.Logger,
+		ConsoleURL: config.ConsoleURL,
+		Passwords:  signin.NewPasswords(config.PasswordMemory),
+		Throttle:   auth.NewThrottle(),
+	}
+}
+
+// newMux returns all routes: the described operations, and those that are not JSON.
+func (s *service) newMux(config Config, described *description) *http.ServeMux {
+	mux := http.NewServeMux()
 	for pattern, handle := range described.routes {
 		mux.HandleFunc(pattern, handle)
 	}
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		if config.Alive != nil {
-			if err := config.Alive(); err != nil {
-				plain(w, http.StatusServiceUnavailable, err.Error()+"\n")
-				return
-			}
-		}
-		plain(w, http.StatusOK, "ok\n")
-	})
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
-		defer cancel()
-		if err := config.Ready(ctx); err != nil {
-			plain(w, http.StatusServiceUnavailable, err.Error()+"\n")
-			return
-		}
-		plain(w, http.StatusOK, "ready\n")
-	})
-	mux.HandleFunc("GET /signin/{provider}", s.signOn)
-	mux.HandleFunc("GET /signin/{provider}/callback", s.signOn)
+	mux.HandleFunc("GET /healthz", serveHealth(config.Alive))
+	mux.HandleFunc("GET /readyz", serveReadiness(config.Ready))
+	mux.HandleFunc("GET /signin/{provider}", s.people.SignOn)
+	mux.HandleFunc("GET /signin/{provider}/callback", s.people.SignOn)
 	if config.Gatherer != nil {
 		mux.Handle("GET /metrics", promhttp.HandlerFor(config.Gatherer, promhttp.HandlerOpts{}))
 	}
 	if config.Debug != nil {
 		mux.Handle("/debug/", config.Debug)
 	}
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/" {
-			http.Redirect(w, r, "/docs", http.StatusFound)
-			return
+	mux.HandleFunc("/", serveUnknown)
+	return mux
+}
+
+// guard returns the routes behind everything that a request must pass, which is listed from the inside out.
+func (s *service) guard(mux *http.ServeMux, config Config) http.Handler {
+	needsNoToken := func(r *http.Request) bool {
+		_, pattern := mux.Handler(r)
+		return s.needs[pattern].open
+	}
+	handler := packed(methods(mux))
+	handler = s.authorize(mux, s.needs, handler)
+	handler = s.authenticate(handler, needsNoToken)
+	handler = withConsole(config.Console, mux, handler)
+	handler = withExample(config.Example, handler)
+	handler = s.recover(handler)
+	return s.bounded(handler)
+}
+
+func serveHealth(alive func() error) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		if alive != nil {
+			if err := alive(); err != nil {
+				plain(w, http.StatusServiceUnavailable, err.Error()+"\n")
+				return
+			}
 		}
-		writeProblem(w, r, http.StatusNotFound, "there is nothing at "+r.URL.Path+"; /docs lists all operations")
-	})
-	return &API{
-		service: s, noteEvery: cmp.Or(config.NoteEvery, noteEvery),
-		handler: s.bounded(s.recover(withExample(config.Example, withConsole(config.Console, mux, s.authenticate(s.authorize(mux, described.needs, packed(methods(mux))), func(r *http.Request) bool {
-			_, pattern := mux.Handler(r)
-			return described.needs[pattern].open
-		}))))),
+		plain(w, http.StatusOK, "ok\n")
 	}
 }
 
-// registerAll registers all operations of the service.
-func (s *service) registerAll(to *operations, nodes Cluster) {
-	s.links(to)
-	s.linkValues(to)
-	s.linkHistory(to)
-	s.trash(to)
-	s.qrCodes(to)
-	s.liveCodes(to)
-	s.liveSlots(to)
-	s.passes(to)
-	s.ladders(to)
-	s.care(to)
-	s.weeks(to)
-	s.weekPictures(to)
-	s.groupMembers(to)
-	s.explanations(to)
-	s.destinations(to)
-	s.stats(to)
-	s.recentVisits(to)
-	s.clickExports(to)
-	s.batches(to)
-	s.importRoutes(to)
-	s.edits(to)
-	s.exports(to)
-	s.ownerships(to)
-	s.domains(to)
-	s.domainFiles(to)
-	s.domainChecks(to)
-	s.acme(to)
-	s.certificates(to)
-	s.templates(to)
-	s.campaigns(to)
-	s.kits(to)
-	s.results(to)
-	s.shares(to)
-	s.conversions(to)
-	s.customers(to)
-	s.partners(to)
-	s.blocklists(to)
-	s.lists(to)
-	s.webhooks(to)
-	s.events(to)
-	s.platforms(to)
-	s.filters(to)
-	s.chain(to)
-	s.tokens(to)
-	s.sessions(to)
-	s.examples(to)
-	s.passkeys(to)
-	s.providerSettings(to)
-	s.mail(to)
-	s.me(to)
-	s.users(to)
-	s.invitations(to)
-	s.spaces(to)
-	s.joinTokens(to)
-	s.guests(to)
-	s.identities(to)
-	s.auditLog(to)
-	s.fleet(to)
-	s.cluster(to, nodes)
+func serveReadiness(ready func(context.Context) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
+		defer cancel()
+		if err := ready(ctx); err != nil {
+			plain(w, http.StatusServiceUnavailable, err.Error()+"\n")
+			return
+		}
+		plain(w, http.StatusOK, "ready\n")
+	}
+}
+
+func serveUnknown(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/" {
+		http.Redirect(w, r, "/docs", http.StatusFound)
+		return
+	}
+	writeProblem(w, r, http.StatusNotFound, "there is nothing at "+r.URL.Path+"; /docs lists all operations")
+}
+
+// Mail sends a message through the operator's server.
+func (a *API) Mail(ctx context.Context, to, subject, text string) error {
+	return a.service.people.SendMail(ctx, to, subject, text)
 }
 
 // withConsole serves the console's pages, which need no token.
@@ -350,13 +268,4 @@ func plain(w http.ResponseWriter, status int, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = w.Write([]byte(text)) // an error means that the client has disconnected
-}
-
-// operation returns an operation of the API with its defaults.
-func operation(id, method, path, summary, tag string) huma.Operation {
-	return huma.Operation{
-		OperationID: id, Method: method, Path: path, Summary: summary, Tags: []string{tag},
-		MaxBodyBytes: maxBody, BodyReadTimeout: bodyTimeout,
-		RejectUnknownQueryParameters: true,
-	}
 }

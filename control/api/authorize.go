@@ -13,6 +13,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"suodi/control/access/auth"
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/transfer"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
@@ -25,7 +27,7 @@ func needsOf(spec *huma.OpenAPI) map[string]need {
 	for pattern, n := range outside {
 		byPattern[pattern] = n
 	}
-	for op := range operationsOf(spec) {
+	for op := range endpoint.OperationsOf(spec) {
 		n, ok := scopeOf[op.OperationID]
 		if !ok {
 			n = administer
@@ -56,24 +58,23 @@ func (s *service) authorize(mux *http.ServeMux, needs map[string]need, next http
 		if !ok {
 			n = administer
 		}
-		c, _ := r.Context().Value(callerKey{}).(*caller)
-		c.operation = cmp.Or(n.id, pattern)
+		c := endpoint.CallerOf(r.Context()).Doing(cmp.Or(n.id, pattern))
 		if b, ok := w.(*boundedWriter); ok {
-			b.request, b.changes = c.operation, c.hash != nil && r.Method != http.MethodGet
+			b.request, b.changes = c.Operation(), c.TokenHash() != nil && r.Method != http.MethodGet
 		}
-		grant := c.grant
+		grant := c.Grant()
 		refused := n.refuses(grant)
-		if refused != "" && c.slot == nil {
-			s.refused.note(*c, refused)
+		if refused != "" && c.StaffLink() == nil {
+			s.Refused.Note(c, refused)
 		}
 		switch {
-		case c.session.GetSession().GetCode() && n.id != "create-session":
+		case c.Session().GetSession().GetCode() && n.id != "create-session":
 			writeProblem(w, r, http.StatusForbidden, "a sign-in code can only open a session, with POST /v1/sessions")
-		case c.slot != nil && !n.slot:
+		case c.StaffLink() != nil && !n.slot:
 			writeProblem(w, r, http.StatusForbidden, "this link can only be used to replace one group's code")
 		case refused == "":
-			next.ServeHTTP(w, r)
-		case c.user != nil:
+			next.ServeHTTP(w, r.WithContext(endpoint.WithCaller(r.Context(), c)))
+		case c.User() != nil:
 			writeProblem(w, r, http.StatusForbidden, "your role does not allow this; ask an owner for a different one")
 		case !n.has(grant):
 			writeProblem(w, r, http.StatusForbidden, "the token lacks the scope "+n.lacking()+"; use a token that has it")
@@ -97,8 +98,8 @@ func refuseLarge(api huma.API) func(huma.Context, func(huma.Context)) {
 				return // the client waits before it sends the body, and now never will
 			}
 			_ = http.NewResponseController(w).Flush()
-			_ = ctx.SetReadDeadline(time.Now().Add(bodyTimeout))
-			_, _ = io.CopyN(io.Discard, r.Body, maxDrain)
+			_ = ctx.SetReadDeadline(time.Now().Add(endpoint.BodyTimeout))
+			_, _ = io.CopyN(io.Discard, r.Body, transfer.MaxDrain)
 			return
 		}
 		next(ctx)
@@ -109,7 +110,7 @@ func refuseLarge(api huma.API) func(huma.Context, func(huma.Context)) {
 // change.
 func keepToDomains(api huma.API) func(huma.Context, func(huma.Context)) {
 	return func(ctx huma.Context, next func(huma.Context)) {
-		grant := callerOf(ctx.Context()).grant
+		grant := endpoint.CallerOf(ctx.Context()).Grant()
 		if !grant.Limited() && grant.Change == nil || !strings.Contains(ctx.Operation().Path, "{domain}") {
 			next(ctx)
 			return
@@ -120,12 +121,12 @@ func keepToDomains(api huma.API) func(huma.Context, func(huma.Context)) {
 			return
 		}
 		if err := grant.Permit(string(domain)); err != nil {
-			serviceOf(ctx.Context()).refused.note(callerOf(ctx.Context()), "limited to domains")
+			serviceOf(ctx.Context()).Refused.Note(endpoint.CallerOf(ctx.Context()), "limited to domains")
 			_ = huma.WriteErr(api, ctx, http.StatusForbidden, err.Error()) // an error means that the client has disconnected
 			return
 		}
 		if err := serviceOf(ctx.Context()).keepToLinks(ctx, domain); err != nil {
-			model := fromError(err)
+			model := endpoint.FromError(err)
 			_ = huma.WriteErr(api, ctx, model.Status, model.Detail) // as above
 			return
 		}
@@ -136,35 +137,42 @@ func keepToDomains(api huma.API) func(huma.Context, func(huma.Context)) {
 // keepToLinks refuses a request whose path contains a link that the caller may not see, or change if the
 // operation needs that.
 func (s *service) keepToLinks(ctx huma.Context, domain link.Domain) error {
-	c := callerOf(ctx.Context())
+	c := endpoint.CallerOf(ctx.Context())
 	slug, err := link.ParseSlug(ctx.Param("slug"))
-	if err != nil || c.grant.See == nil && c.grant.Change == nil || !strings.Contains(ctx.Operation().Path, "{slug}") {
+	if err != nil || c.Grant().See == nil && c.Grant().Change == nil || !strings.Contains(ctx.Operation().Path, "{slug}") {
 		return nil //nolint:nilerr // the handler reports the error
 	}
 	key := link.Key{Domain: domain, Slug: slug}
 	var sees, changes, found bool
-	err = s.backend.ReadLatest(ctx.Context(), func(r raftstore.Reader) (err error) {
-		if sees, found, err = state.Reaches(r, key, c.grant.See); err == nil {
-			changes, _, err = state.Reaches(r, key, c.grant.Change)
+	err = s.Backend.ReadLatest(ctx.Context(), func(r raftstore.Reader) (err error) {
+		if sees, found, err = state.Reaches(r, key, c.Grant().See); err == nil {
+			changes, _, err = state.Reaches(r, key, c.Grant().Change)
 		}
 		return err
 	})
 	need := scopeOf[ctx.Operation().OperationID]
 	if err == nil && found && !sees && need.posted {
-		sees, err = s.isPosted(ctx.Context(), key)
+		sees, err = s.groups.IsPosted(ctx.Context(), key)
 	}
 	switch {
 	case err != nil || !found:
 		return err
 	case !sees:
-		return problem(http.StatusNotFound, "there is no link "+key.String()+", or you do not have access to it")
+		return endpoint.Problem(http.StatusNotFound, "there is no link "+key.String()+", or you do not have access to it")
 	case !changes && slices.Contains(need.scopes, auth.LinksWrite):
-		return errNotYours(key.String())
+		return endpoint.NotYoursProblem(key.String())
 	}
 	return nil
 }
 
-// errNotYours refuses to change a link that the caller may only see.
-func errNotYours(name string) error {
-	return problem(http.StatusForbidden, "you cannot change "+name+": it is neither yours nor in a space where you can change links")
+// permitted returns the ids of the operations that a grant allows, in order.
+func (s *service) permitted(grant auth.Grant) []string {
+	var ids []string
+	for _, n := range s.needs {
+		if n.id != "" && n.refuses(grant) == "" {
+			ids = append(ids, n.id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
 }

@@ -10,21 +10,12 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"suodi/control/lib/qr"
+	"suodi/control/api/endpoint"
 	"suodi/control/lib/shape"
 )
 
 // maxAnonymousValues is how many values a body may have that is sent without a token.
 const maxAnonymousValues = 1000
-
-// Keys of an operation's Metadata.
-const (
-	// hasRows marks an operation whose body is a batch: see splitBatch.
-	hasRows = "rows"
-	// tooLargeDetail is what an operation says about a body that is too large, instead of naming
-	// MaxBodyBytes.
-	tooLargeDetail = "too large"
-)
 
 // limitValues refuses JSON with more values than its operation can use. The API framework decodes
 // all of a body, twice, before it looks at the limits of the schema.
@@ -42,12 +33,12 @@ func limitValues(api huma.API) func(huma.Context, func(huma.Context)) {
 			next(ctx)
 			return
 		}
-		if op.Metadata[hasRows] != nil {
-			sent := splitBatch(body)
-			ctx, body = huma.WithValue(ctx, sentBatchKey{}, sent), sent.outline
+		if op.Metadata[endpoint.HasRows] != nil {
+			sent := endpoint.SplitBatch(body)
+			ctx, body = huma.WithValue(ctx, endpoint.SentBatchKey{}, sent), sent.Outline
 		}
 		most := maxValues(api, op)
-		if c := callerOf(ctx.Context()); c.hash == nil && c.slot == nil {
+		if c := endpoint.CallerOf(ctx.Context()); c.TokenHash() == nil && c.StaffLink() == nil {
 			most = maxAnonymousValues
 		}
 		// What is not JSON is refused by the framework before anything is decoded.
@@ -98,16 +89,9 @@ func maxValues(api huma.API, op *huma.Operation) int {
 // nameLimit replaces the detail for a body that is too large, if the operation has its own.
 func nameLimit(ctx huma.Context, _ string, v any) (any, error) {
 	model, ok := v.(*huma.ErrorModel)
-	detail, _ := ctx.Operation().Metadata[tooLargeDetail].(string)
+	detail, _ := ctx.Operation().Metadata[endpoint.TooLargeDetail].(string)
 	if !ok || model.Status != http.StatusRequestEntityTooLarge || detail == "" {
 		return v, nil
 	}
-	return problem(model.Status, detail), nil
-}
-
-// limitPicture limits an operation to pictures of maxSlotPicture. Up to maxPicture its handler
-// refuses larger ones, and beyond that they are not read; both name the same limit.
-func limitPicture(op *huma.Operation) {
-	op.MaxBodyBytes = maxPicture
-	op.Metadata = map[string]any{tooLargeDetail: qr.TooManyBytes(maxSlotPicture).Error()}
+	return endpoint.Problem(model.Status, detail), nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"suodi/control/api"
+	"suodi/control/feature/fleet"
 )
 
 // howToMend ends the message about an answer that the document does not describe.
@@ -34,7 +35,7 @@ type contract struct {
 
 var described = sync.OnceValue(func() *contract {
 	answer := httptest.NewRecorder()
-	api.New(api.Config{Cluster: struct{ api.Cluster }{}}).ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/openapi.json", nil))
+	api.New(api.Config{Cluster: struct{ fleet.Cluster }{}}).ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/openapi.json", nil))
 	document, err := jsonschema.UnmarshalJSON(answer.Body)
 	if err != nil {
 		panic(err)

@@ -23,6 +23,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/api"
+	"suodi/control/api/endpoint"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -40,7 +41,7 @@ var (
 
 // stored is a backend whose state is on disk.
 type stored struct {
-	api.Backend
+	endpoint.Backend
 	store *raftstore.Store
 }
 

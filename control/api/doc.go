@@ -13,8 +13,8 @@
 //
 //  1. add its operations to package state, as operation and kind there say;
 //  2. write a file like template.go: how an object is shown, how a request becomes an operation, and a
-//     method that registers list, get, put and delete with the functions of named.go: listPage where
-//     there may be more than 1,000 objects, else listAll. The first argument of operation is the id by
+//     method that registers list, get, put and delete with the functions of named.go: ListPage where
+//     there may be more than 1,000 objects, else ListAll. The first argument of operation is the id by
 //     which everything else finds the operation;
 //  3. call that method in registerAll, and say in scopeOf who may use each operation; rights in
 //     scope_test.go repeats it;

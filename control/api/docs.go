@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"suodi/control/api/endpoint"
 )
 
 //go:embed docs.html
@@ -55,7 +57,7 @@ func docsPage(spec *huma.OpenAPI) http.HandlerFunc {
 
 func docsGroups(spec *huma.OpenAPI) []docsGroup {
 	var groups []docsGroup
-	for op := range operationsOf(spec) {
+	for op := range endpoint.OperationsOf(spec) {
 		i := slices.IndexFunc(groups, func(g docsGroup) bool { return g.Name == op.Tags[0] })
 		if i < 0 {
 			i = len(groups)

@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"suodi/control/api"
+	"suodi/control/feature/fleet"
 )
 
 // openAPI returns the document that the API serves.
 func openAPI(t *testing.T) (text []byte, document map[string]any) {
 	t.Helper()
 	answer := httptest.NewRecorder()
-	api.New(api.Config{Cluster: struct{ api.Cluster }{}}).ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/openapi.json", nil))
+	api.New(api.Config{Cluster: struct{ fleet.Cluster }{}}).ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/openapi.json", nil))
 	if err := json.Unmarshal(answer.Body.Bytes(), &document); err != nil {
 		t.Fatal(err)
 	}

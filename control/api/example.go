@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"strings"
+
+	"suodi/control/api/endpoint"
 )
 
 // Example is an installation of its own with the links of a tea shop, to look at.
@@ -40,23 +42,23 @@ func showExample(token string) *exampleOutput {
 	return &exampleOutput{cookie}
 }
 
-func (s *service) examples(to *operations) {
-	begin := operation("begin-example", http.MethodPost, examplePath, "Start a demo in this browser: a tea shop with links, groups and visits", "sessions")
+func (s *service) registerExamples(to *endpoint.Operations) {
+	begin := endpoint.Operation("begin-example", http.MethodPost, examplePath, "Start a demo in this browser: a tea shop with links, groups and visits", "sessions")
 	begin.DefaultStatus = http.StatusNoContent
 	begin.Description = "The example is a separate installation on this node, and ends after two hours. Until then, it answers the browser's other requests, and its responses have the header " + exampleHeader + "."
-	register(to, begin, func(ctx context.Context, in *beginExampleInput) (*exampleOutput, error) {
+	endpoint.Register(to, begin, func(ctx context.Context, in *beginExampleInput) (*exampleOutput, error) {
 		if s.example == nil {
-			return nil, problem(http.StatusServiceUnavailable, "this node does not offer the example")
+			return nil, endpoint.Problem(http.StatusServiceUnavailable, "this node does not offer the example")
 		}
-		if err := checkTimeZone(in.TimeZone); err != nil {
+		if err := endpoint.CheckTimeZone(in.TimeZone); err != nil {
 			return nil, err
 		}
-		token, err := s.example.Open(ctx, callerOf(ctx).chinese, in.TimeZone)
+		token, err := s.example.Open(ctx, endpoint.CallerOf(ctx).ReadsChinese(), in.TimeZone)
 		return showExample(token), err
 	})
-	end := operation("end-example", http.MethodDelete, examplePath, "Delete the example", "sessions")
+	end := endpoint.Operation("end-example", http.MethodDelete, examplePath, "Delete the example", "sessions")
 	end.DefaultStatus = http.StatusNoContent
-	register(to, end, func(context.Context, *struct{}) (out *exampleOutput, err error) {
+	endpoint.Register(to, end, func(context.Context, *struct{}) (out *exampleOutput, err error) {
 		if s.example != nil {
 			err = s.example.End()
 		}

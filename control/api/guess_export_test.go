@@ -5,13 +5,10 @@ import (
 	"time"
 )
 
-// MaxReporting is how many requests with an order are answered at once.
-const MaxReporting = maxReporting
-
 // Guess makes an account look as if many people guess its password at the moment, from many addresses.
 func (a *API) Guess(account string) {
 	now := time.Now()
 	for i := range byte(100) {
-		a.service.accounts.Try(account, netip.AddrFrom4([4]byte{198, 51, 100, i}), now)
+		a.service.Accounts.Try(account, netip.AddrFrom4([4]byte{198, 51, 100, i}), now)
 	}
 }

@@ -2,80 +2,30 @@ package api
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"math"
 	"net/http"
 	"net/netip"
-	"regexp"
 	"runtime/debug"
 	"slices"
-	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"suodi/control/access/auth"
 	"suodi/control/api/chinese"
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/people"
+	"suodi/control/lib/repeat"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
 
-// caller is the client that sent a request.
-type caller struct {
-	principal
-	rate      auth.Rate
-	address   netip.Addr // of the client, as trusted proxies name it
-	peer      netip.Addr // that connected: the same, or that of a proxy
-	request   string     // the request's id
-	operation string     // of the API, set once the request is routed
-	// changed is set when the request has changed something, or may have.
-	changed *atomic.Bool
-	agent   string   // User-Agent
-	cookie  cookie   // that holds a session
-	chinese bool     // the client prefers Chinese to English
-	service *service // that received the request
-	origin  string   // scheme and host that the client uses for this server
-	browser bool     // a page in a browser sent the request
-	secret  bool     // the response has a secret beside texts that visitors choose, so its length must not depend on them
-	dryRun  bool     // nothing may be changed: see WriteInput
-}
-
-type callerKey struct{}
-
-// callerOf returns the caller of a request. Without a token it is the zero caller, which may
-// do nothing.
-func callerOf(ctx context.Context) caller {
-	if c, ok := ctx.Value(callerKey{}).(*caller); ok {
-		return *c
-	}
-	return caller{}
-}
+type serviceKey struct{}
 
 // serviceOf returns the service that received an authenticated request.
-func serviceOf(ctx context.Context) *service { return ctx.Value(callerKey{}).(*caller).service }
-
-// log returns the logger for what concerns a request: each line has the request's id.
-func (s *service) log(ctx context.Context) *slog.Logger {
-	if id := callerOf(ctx).request; id != "" {
-		return s.logger.With("request", id)
-	}
-	return s.logger
-}
-
-// actor returns the id of the user, or of the service's token, that sent a request.
-func actor(ctx context.Context) string { return callerOf(ctx).id }
-
-// seesClicks reports whether the caller is shown figures beside links. Tokens need no scope for that.
-func (c caller) seesClicks() bool {
-	return c.user == nil || state.GrantOfUser(c.user).Has(auth.ClicksRead)
-}
-
-// errNoClicks refuses an order by which somebody would learn figures that they may not see.
-var errNoClicks = problem(http.StatusForbidden, "your role does not let you see clicks, so you cannot sort links by them; leave out the sort parameter")
+func serviceOf(ctx context.Context) *service { return ctx.Value(serviceKey{}).(*service) }
 
 // isOpen reports whether a path is served without a token: health checks and documentation.
 func isOpen(path string) bool {
@@ -86,9 +36,6 @@ func isOpen(path string) bool {
 	return false
 }
 
-// requestID is what clients may send as X-Request-Id.
-var requestID = regexp.MustCompile(`^[0-9A-Za-z._-]{1,64}$`)
-
 // authenticate passes on requests with a valid token, within the token's rate limit.
 //
 // Requests for which open returns true need none.
@@ -96,22 +43,14 @@ func (s *service) authenticate(next http.Handler, open func(*http.Request) bool)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Cache-Control", "no-store")
-		c := &caller{
-			request: r.Header.Get("X-Request-Id"), peer: peerOf(r), changed: &atomic.Bool{},
-			agent: r.UserAgent(), cookie: cookieOf(r), chinese: readsChinese(r.Header.Get("Accept-Language")),
-			service: s, origin: originOf(r), browser: r.Header.Get("Sec-Fetch-Site") != "",
-			dryRun: r.Header.Get(dryRunHeader) == "true",
-		}
-		c.address = s.clientOf(r, c.peer)
-		if !requestID.MatchString(c.request) {
-			c.request = rand.Text()
-		}
-		w.Header().Set("X-Request-Id", c.request)
+		peer := peerOf(r)
+		c := endpoint.NewCaller(r, peer, s.clientOf(r, peer))
+		w.Header().Set("X-Request-Id", c.RequestID())
 		if isOpen(r.URL.Path) {
 			next.ServeHTTP(w, r)
 			return
 		}
-		refused := s.identify(r, c)
+		refused := s.identify(r, &c)
 		if refused != nil && refused.status == http.StatusUnauthorized && r.Header.Get("Authorization") == "" && open(r) {
 			refused = nil
 			if http.NewCrossOriginProtection().Check(r) != nil {
@@ -123,15 +62,17 @@ func (s *service) authenticate(next http.Handler, open func(*http.Request) bool)
 			b.request = "authenticate" // until it is known what the request is for
 		}
 		if refused != nil {
-			s.refused.note(*c, refused.why)
+			s.Refused.Note(c, refused.why)
 			refused.answer(w, r)
 			return
 		}
-		if c.rate.PerSecond > 0 && !s.allow(w, r, c) {
+		if !s.allow(w, r, c) {
 			return
 		}
-		ctx, done := s.uses.begin(context.WithValue(r.Context(), callerKey{}, c), c.hash, time.Now())
-		if by := c.session.GetSession().GetToken(); by != nil {
+		ctx := context.WithValue(r.Context(), serviceKey{}, s)
+		ctx = endpoint.WithOperations(ctx, s.operations)
+		ctx, done := s.uses.begin(endpoint.WithCaller(ctx, c), c.TokenHash(), time.Now())
+		if by := c.Session().GetSession().GetToken(); by != nil {
 			s.uses.note(by, time.Now())
 		}
 		defer done()
@@ -140,14 +81,6 @@ func (s *service) authenticate(next http.Handler, open func(*http.Request) bool)
 		}
 		next.ServeHTTP(w, r.WithContext(ctx))
 	})
-}
-
-// originOf returns the scheme and host that a client uses for this server.
-func originOf(r *http.Request) string {
-	if cookieOf(r).secure {
-		return "https://" + r.Host
-	}
-	return "http://" + r.Host
 }
 
 // clientOf returns the address of a client behind trusted proxies. The nearest proxy wrote the end of
@@ -190,13 +123,10 @@ func (f *refusal) answer(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("WWW-Authenticate", `Bearer realm="suodi"`)
 	}
 	if f.wait > 0 {
-		w.Header().Set("Retry-After", seconds(f.wait))
+		w.Header().Set("Retry-After", endpoint.Seconds(f.wait))
 	}
 	writeProblem(w, r, f.status, f.detail)
 }
-
-// seconds returns a duration in seconds, rounded up.
-func seconds(d time.Duration) string { return strconv.Itoa(int(math.Ceil(d.Seconds()))) }
 
 var fromAnotherSite = &refusal{status: http.StatusForbidden, why: "from another site", detail: "a page on another site sent this request; only the console's own pages may act for the signed-in user"}
 
@@ -205,11 +135,11 @@ func unauthorized(why, detail string) *refusal {
 }
 
 // identify sets the caller of a request from its token, session or slot pass.
-func (s *service) identify(r *http.Request, c *caller) *refusal {
+func (s *service) identify(r *http.Request, c *endpoint.Caller) *refusal {
 	header := r.Header.Get("Authorization")
 	scheme, token, _ := strings.Cut(header, " ")
 	token = strings.TrimSpace(token)
-	signedIn, err := r.Cookie(c.cookie.name)
+	signedIn, err := r.Cookie(c.Cookie().Name)
 	switch {
 	case header == "" && err == nil:
 		if http.NewCrossOriginProtection().Check(r) != nil {
@@ -230,19 +160,19 @@ func (s *service) identify(r *http.Request, c *caller) *refusal {
 	}
 	hash := auth.Hash(token)
 	if !auth.IsGenerated(token) {
-		if wait, ok := s.throttle.Turn(c.address, hash, time.Now()); !ok || !sleep(r.Context(), wait) {
+		if wait, ok := s.Throttle.Turn(c.Address(), hash, time.Now()); !ok || !repeat.Sleep(r.Context(), wait) {
 			return throttled(wait) // its address has failed logins
 		}
 	}
 	now := time.Now()
-	wait := s.throttle.Wait(c.address, hash, now)
+	wait := s.Throttle.Wait(c.Address(), hash, now)
 	failed := auth.Check(token)
 	var found *statepb.Token
 	var by *state.Holder
 	if failed == nil {
 		var err error
 		if found, by, err = s.lookUpToken(r.Context(), hash, now); err != nil {
-			model := fromError(err)
+			model := endpoint.FromError(err)
 			return &refusal{status: model.GetStatus(), detail: model.Error(), why: "state not readable"}
 		}
 	}
@@ -253,11 +183,11 @@ func (s *service) identify(r *http.Request, c *caller) *refusal {
 	case found == nil:
 		why, detail = "unknown token", "the token is unknown or revoked"
 	case state.Expired(found, now.UnixNano()):
-		c.id = found.GetId() // for the log
+		*c = c.Named(found.GetId()) // for the log
 		if s := found.GetSession(); s != nil && !s.GetCode() {
 			return unauthorized("ended session", "the session has ended; sign in again")
 		}
-		return unauthorized("expired token", "the token expired at "+moment(found.GetExpiresAt()).Format(time.RFC3339)+"; ask for a new one")
+		return unauthorized("expired token", "the token expired at "+endpoint.OptionalTime(found.GetExpiresAt()).Format(time.RFC3339)+"; ask for a new one")
 	}
 	if why != "" && header == "" {
 		// A browser whose session has ended keeps sending requests for a while. That is no
@@ -265,37 +195,36 @@ func (s *service) identify(r *http.Request, c *caller) *refusal {
 		return unauthorized("ended session", "the session has ended; sign in again")
 	}
 	if why != "" {
-		s.throttle.Fail(c.address, hash, now)
+		s.Throttle.Fail(c.Address(), hash, now)
 		if wait > 0 {
 			return throttled(wait)
 		}
 		return unauthorized(why, detail)
 	}
 	if !auth.IsGenerated(token) {
-		s.throttle.Pass(c.address, hash, now)
+		s.Throttle.Pass(c.Address(), hash, now)
 	}
 	if by == nil {
 		return unauthorized("ended session", "the session has ended because its token or user is no longer valid; sign in again")
 	}
-	if s := found.GetSession(); s.GetWaits() && !s.GetCode() && r.URL.Path != "/v1/sessions/"+current {
+	if s := found.GetSession(); s.GetWaits() && !s.GetCode() && r.URL.Path != "/v1/sessions/"+people.Current {
 		return unauthorized("waiting session", "you are not signed in yet; confirm the sign-in where you created the code")
 	}
-	c.principal = tokenPrincipal(found, by)
-	c.rate = auth.Rate{PerSecond: by.Token.GetRate(), Burst: int(by.Token.GetBurst())}
+	*c = c.WithToken(found, by)
 	return nil
 }
 
 func throttled(wait time.Duration) *refusal {
 	return &refusal{
 		status: http.StatusTooManyRequests, wait: wait, why: "throttled",
-		detail: "too many failed authentication attempts from this address; wait " + seconds(wait) + " s and check the token",
+		detail: "too many failed authentication attempts from this address; wait " + endpoint.Seconds(wait) + " s and check the token",
 	}
 }
 
 // lookUpToken returns the token with a hash, nil for none, and its holder. It reads this node's own
 // state first, and a linearizable one only when that lacks the token, which may be new.
 func (s *service) lookUpToken(ctx context.Context, hash []byte, now time.Time) (found *statepb.Token, by *state.Holder, err error) {
-	for _, read := range s.localThenLatest() {
+	for _, read := range s.LocalThenLatest() {
 		err = read(ctx, func(reader raftstore.Reader) (err error) {
 			if found, err = state.GetToken(reader, hash); err == nil && found != nil {
 				by, err = state.HolderOf(reader, found, now.UnixNano())
@@ -311,16 +240,20 @@ func (s *service) lookUpToken(ctx context.Context, hash []byte, now time.Time) (
 
 // allow counts a request against its token's rate limit, and answers 429 when that is exceeded.
 // The headers are those of draft-ietf-httpapi-ratelimit-headers-10.
-func (s *service) allow(w http.ResponseWriter, r *http.Request, c *caller) bool {
-	a := s.limiter.Take(c.holder.Token.GetId(), c.rate, time.Now())
-	window := math.Ceil(float64(c.rate.Burst) / c.rate.PerSecond)
-	w.Header().Set("RateLimit-Policy", fmt.Sprintf(`"token";q=%d;w=%.0f`, c.rate.Burst, window))
-	w.Header().Set("RateLimit", fmt.Sprintf(`"token";r=%d;t=%s`, a.Left, seconds(a.Full)))
+func (s *service) allow(w http.ResponseWriter, r *http.Request, c endpoint.Caller) bool {
+	if c.Holder() == nil || c.Holder().Token.GetRate() <= 0 {
+		return true
+	}
+	rate := auth.Rate{PerSecond: c.Holder().Token.GetRate(), Burst: int(c.Holder().Token.GetBurst())}
+	a := s.limiter.Take(c.Holder().Token.GetId(), rate, time.Now())
+	window := math.Ceil(float64(rate.Burst) / rate.PerSecond)
+	w.Header().Set("RateLimit-Policy", fmt.Sprintf(`"token";q=%d;w=%.0f`, rate.Burst, window))
+	w.Header().Set("RateLimit", fmt.Sprintf(`"token";r=%d;t=%s`, a.Left, endpoint.Seconds(a.Full)))
 	if a.OK {
 		return true
 	}
-	w.Header().Set("Retry-After", seconds(a.Retry))
-	writeProblem(w, r, http.StatusTooManyRequests, fmt.Sprintf("the token is limited to %g requests per second and %d at once; wait %s s", c.rate.PerSecond, c.rate.Burst, seconds(a.Retry)))
+	w.Header().Set("Retry-After", endpoint.Seconds(a.Retry))
+	writeProblem(w, r, http.StatusTooManyRequests, fmt.Sprintf("the token is limited to %g requests per second and %d at once; wait %s s", rate.PerSecond, rate.Burst, endpoint.Seconds(a.Retry)))
 	return false
 }
 
@@ -333,7 +266,7 @@ func (s *service) recover(next http.Handler) http.Handler {
 				panic(reason)
 			}
 			if reason != nil {
-				s.logger.Error("request handler panicked", "request", w.Header().Get("X-Request-Id"), "path", r.URL.Path, "reason", reason, "stack", string(debug.Stack()))
+				s.Logger.Error("request handler panicked", "request", w.Header().Get("X-Request-Id"), "path", r.URL.Path, "reason", reason, "stack", string(debug.Stack()))
 				writeProblem(w, r, http.StatusInternalServerError, "the request failed because of an internal error; see the server's log for the reason")
 			}
 		}()
@@ -367,14 +300,45 @@ func methods(mux *http.ServeMux) http.Handler {
 
 // writeProblem writes a problem without the API framework, in the client's language.
 func writeProblem(w http.ResponseWriter, r *http.Request, status int, detail string) {
-	if readsChinese(r.Header.Get("Accept-Language")) {
+	if endpoint.ReadsChinese(r.Header.Get("Accept-Language")) {
 		detail, _ = chinese.Translate(detail)
 	}
 	w.Header().Set("Content-Type", "application/problem+json")
 	if status == http.StatusServiceUnavailable {
-		w.Header().Set("Retry-After", retryAfter)
+		w.Header().Set("Retry-After", endpoint.RetryAfter)
 	}
 	w.WriteHeader(status)
 	// An error means that the client has disconnected.
-	_ = json.NewEncoder(w).Encode(problem(status, detail))
+	_ = json.NewEncoder(w).Encode(endpoint.Problem(status, detail))
+}
+
+// identifySlot sets the caller of a request with a signed link.
+func (s *service) identifySlot(ctx context.Context, text string, c *endpoint.Caller) *refusal {
+	var secret []byte
+	for _, read := range s.LocalThenLatest() {
+		if err := read(ctx, func(r raftstore.Reader) (err error) {
+			secret, err = state.LiveSecret(r)
+			return err
+		}); err != nil {
+			model := endpoint.FromError(err)
+			return &refusal{status: model.GetStatus(), detail: model.Error(), why: "state not readable"}
+		}
+		if secret != nil {
+			break
+		}
+	}
+	pass, err := auth.ParseSlotPass(secret, text, time.Now())
+	if err != nil {
+		return unauthorized("ended link", err.Error())
+	}
+	holds, err := s.groups.StaffMandateHolds(ctx, pass)
+	if err != nil {
+		model := endpoint.FromError(err)
+		return &refusal{status: model.GetStatus(), detail: model.Error(), why: "state not readable"}
+	}
+	if !holds {
+		return unauthorized("ended link", auth.ErrSlotPass.Error())
+	}
+	*c = c.WithStaffLink(pass)
+	return nil
 }

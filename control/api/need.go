@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"suodi/control/access/auth"
+	"suodi/control/api/endpoint"
 )
 
 // need is what an operation requires of a token.
@@ -69,13 +70,7 @@ func (n need) refuses(grant auth.Grant) string {
 	}
 	return ""
 }
-func (n need) lacking() string { return strings.Join(names(n.scopes), " or ") }
-func names[S ~string](all []S) (s []string) {
-	for _, one := range all {
-		s = append(s, string(one))
-	}
-	return s
-}
+func (n need) lacking() string { return strings.Join(endpoint.Strings(n.scopes), " or ") }
 
 var (
 	anyToken   = needs().withinDomains()

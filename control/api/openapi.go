@@ -2,7 +2,6 @@ package api
 
 import (
 	"encoding/json"
-	"iter"
 	"maps"
 	"reflect"
 	"slices"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/yaml"
+
+	"suodi/control/api/endpoint"
 )
 
 // schemaNames are the names in the document of types whose own name is taken in clients that are
@@ -23,19 +24,6 @@ func schemaName(t reflect.Type, hint string) string {
 		return other
 	}
 	return name
-}
-
-// operationsOf yields all operations of a document.
-func operationsOf(spec *huma.OpenAPI) iter.Seq[*huma.Operation] {
-	return func(yield func(*huma.Operation) bool) {
-		for _, item := range spec.Paths {
-			for _, op := range []*huma.Operation{item.Get, item.Post, item.Put, item.Patch, item.Delete, item.Head, item.Options, item.Trace} {
-				if op != nil && !yield(op) {
-					return
-				}
-			}
-		}
-	}
 }
 
 // tagDescriptions say what the operations with a tag are about.
@@ -56,7 +44,7 @@ var tagDescriptions = map[string]string{
 
 func tagsOf(spec *huma.OpenAPI) []string {
 	var tags []string
-	for op := range operationsOf(spec) {
+	for op := range endpoint.OperationsOf(spec) {
 		tags = append(tags, op.Tags...)
 	}
 	slices.Sort(tags)
@@ -166,10 +154,10 @@ func newSchemas(spec *huma.OpenAPI) schemas {
 	for name, schema := range all.Registry.Map() {
 		one := *schema
 		one.Properties = map[string]*huma.Schema{}
-		mayBeNull := nullableFields(all.TypeFromRef(schemaPrefix+name), asked[name])
+		mayBeNull := nullableFields(all.TypeFromRef(endpoint.SchemaPrefix+name), asked[name])
 		for field, property := range schema.Properties {
 			if mayBeNull[field] {
-				property = orNull(property)
+				property = endpoint.OrNull(property)
 			}
 			if asked[name] && !slices.Contains(schema.Required, field) {
 				property = leftOut(property)
@@ -180,7 +168,7 @@ func newSchemas(spec *huma.OpenAPI) schemas {
 				for part, s := range property.Properties {
 					patch.Properties[part] = s
 					if !slices.Contains(property.Required, part) {
-						patch.Properties[part] = leftOut(orNull(s))
+						patch.Properties[part] = leftOut(endpoint.OrNull(s))
 					}
 				}
 				property = &patch
@@ -197,19 +185,6 @@ func (s schemas) Map() map[string]*huma.Schema { return s.published }
 
 // MarshalJSON implements json.Marshaler.
 func (s schemas) MarshalJSON() ([]byte, error) { return json.Marshal(s.published) }
-
-// schemaPrefix is what references to schemas begin with.
-const schemaPrefix = "#/components/schemas/"
-
-// orNull returns a schema that accepts null as well.
-func orNull(s *huma.Schema) *huma.Schema {
-	if s.Ref != "" {
-		return &huma.Schema{Description: s.Description, AnyOf: []*huma.Schema{{Ref: s.Ref}, {Type: huma.TypeNull}}}
-	}
-	nullable := *s
-	nullable.Nullable = s.Type != ""
-	return &nullable
-}
 
 // leftOut lets clients by oapi-codegen leave out a field that a request does not set: where null is
 // accepted they else send that, which removes what an object has.
@@ -247,7 +222,7 @@ func requested(spec *huma.OpenAPI) map[string]bool {
 		if s == nil {
 			return
 		}
-		if name, found := strings.CutPrefix(s.Ref, schemaPrefix); found && !names[name] {
+		if name, found := strings.CutPrefix(s.Ref, endpoint.SchemaPrefix); found && !names[name] {
 			names[name] = true
 			reach(spec.Components.Schemas.SchemaFromRef(s.Ref))
 		}
@@ -256,7 +231,7 @@ func requested(spec *huma.OpenAPI) map[string]bool {
 			reach(property)
 		}
 	}
-	for op := range operationsOf(spec) {
+	for op := range endpoint.OperationsOf(spec) {
 		if op.RequestBody != nil {
 			for _, media := range op.RequestBody.Content {
 				reach(media.Schema)
@@ -269,7 +244,7 @@ func requested(spec *huma.OpenAPI) map[string]bool {
 // dropPatternDescriptions removes an extension of the API framework that OpenAPI does not have. The
 // messages with them are made already.
 func dropPatternDescriptions(spec *huma.OpenAPI) {
-	for op := range operationsOf(spec) {
+	for op := range endpoint.OperationsOf(spec) {
 		for _, p := range op.Parameters {
 			p.Schema.PatternDescription = ""
 		}
@@ -282,22 +257,4 @@ func dropPatternDescriptions(spec *huma.OpenAPI) {
 			}
 		}
 	}
-}
-
-// fileOf describes an answer that is a file of one of some media types.
-func fileOf(what string, kinds ...string) map[string]*huma.Response {
-	return contentOf(what, huma.Schema{Type: huma.TypeString, Format: "binary"}, kinds)
-}
-
-// textOf describes an answer that is text of one of some media types, but not JSON.
-func textOf(what string, kinds ...string) map[string]*huma.Response {
-	return contentOf(what, huma.Schema{Type: huma.TypeString}, kinds)
-}
-
-func contentOf(what string, schema huma.Schema, kinds []string) map[string]*huma.Response {
-	content := map[string]*huma.MediaType{}
-	for _, kind := range kinds {
-		content[kind] = &huma.MediaType{Schema: &schema}
-	}
-	return map[string]*huma.Response{"200": {Description: what, Content: content}}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"suodi/control/api/endpoint"
 	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
 )
@@ -18,7 +19,7 @@ func (optional[T]) Schema(r huma.Registry) *huma.Schema {
 	if found.Ref != "" { // references cannot be nullable
 		found = r.SchemaFromRef(found.Ref)
 	}
-	return orNull(found)
+	return endpoint.OrNull(found)
 }
 
 // writtenTime describes a catalog.Moment. The format is an extension, so that client generators see

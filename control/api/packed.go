@@ -4,6 +4,8 @@ import (
 	"compress/gzip"
 	"net/http"
 	"strings"
+
+	"suodi/control/api/endpoint"
 )
 
 // minPacked is the size in bytes from which on a response is compressed. Smaller ones fit into a packet.
@@ -18,8 +20,7 @@ func packed(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		c, _ := r.Context().Value(callerKey{}).(*caller)
-		p := &packingWriter{ResponseWriter: w, caller: c}
+		p := &packingWriter{ResponseWriter: w, caller: endpoint.CallerOf(r.Context())}
 		next.ServeHTTP(p, r)
 		p.end()
 	})
@@ -28,8 +29,8 @@ func packed(next http.Handler) http.Handler {
 // packingWriter decides with the first write whether to compress the response.
 type packingWriter struct {
 	http.ResponseWriter
-	caller *caller // nil: anybody may read the response
-	status int     // 0: 200
+	caller endpoint.Caller
+	status int // 0: 200
 	began  bool
 	pack   *gzip.Writer // nil: the response is not compressed
 }
@@ -42,7 +43,7 @@ func (w *packingWriter) begin(size int) {
 		return
 	}
 	w.began = true
-	if h := w.Header(); size >= minPacked && (w.caller == nil || !w.caller.secret) && strings.HasPrefix(h.Get("Content-Type"), "application/json") {
+	if h := w.Header(); size >= minPacked && !w.caller.GetsSecret() && strings.HasPrefix(h.Get("Content-Type"), "application/json") {
 		h.Set("Content-Encoding", "gzip")
 		h.Add("Vary", "Accept-Encoding")
 		h.Del("Content-Length")

@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/http"
 
-	proxyproto "github.com/pires/go-proxyproto"
+	"github.com/pires/go-proxyproto"
 )
 
 // Passthrough returns a listener for the API. It accepts PROXY headers from this machine, where an

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"suodi/control/api"
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/customers"
 	"suodi/control/lib/await"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -92,7 +94,7 @@ func TestLimitedTokenExports(t *testing.T) {
 
 // late is a backend whose answers to changes do not come in time, once it is slow.
 type late struct {
-	api.Backend
+	endpoint.Backend
 	slow atomic.Bool
 	held chan struct{} // gets one for each change that waits until free is closed; nil: none does
 	free chan struct{}
@@ -125,7 +127,7 @@ func TestLateAnswers(t *testing.T) {
 		{"/v1/edits", `{"all":true,"set":{"title":"y"}}`, "repeat the request"},
 		{"/v1/links", `{"slug":"b","url":"https://example.org/"}`, "check whether the change was made"},
 	} {
-		n.do("POST", test.path, test.body).problem(http.StatusServiceUnavailable, api.OutcomeUnknown, test.do)
+		n.do("POST", test.path, test.body).problem(http.StatusServiceUnavailable, endpoint.OutcomeUnknown, test.do)
 	}
 	n.do("POST", "/v1/links", `{"url":"https://example.org/"}`, "Idempotency-Key", "k").problem(http.StatusServiceUnavailable, "retry with the same Idempotency-Key")
 }
@@ -137,14 +139,14 @@ func TestManyOrders(t *testing.T) {
 	n := openWith(t, api.Config{Backend: backend, Logger: slog.New(slog.NewTextHandler(said, nil)), Now: func() time.Time { return now }})
 	backend.slow.Store(true)
 	var shops sync.WaitGroup
-	for range api.MaxReporting {
+	for range customers.MaxReporting {
 		shops.Go(func() { n.do("POST", "/v1/conversions", `{"value":1,"currency":"EUR"}`).want(201) })
 	}
-	for range api.MaxReporting {
+	for range customers.MaxReporting {
 		<-backend.held
 	}
 	refused := n.do("POST", "/v1/conversions", `{"order":"1"}`).problem(http.StatusServiceUnavailable, "too many changes are pending; try again")
-	if strings.Contains(string(refused.body), api.OutcomeUnknown) {
+	if strings.Contains(string(refused.body), endpoint.OutcomeUnknown) {
 		t.Errorf("the order may have been stored: %s", refused.body)
 	}
 	for range 10 {

@@ -1,6 +1,8 @@
 package api
 
-import "suodi/control/access/auth"
+import (
+	"suodi/control/access/auth"
+)
 
 // scopeOf maps the id of each operation to what it requires. Missing operations are for admins
 // only, and fail a test.

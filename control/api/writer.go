@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"log/slog"
 	"net/http"
 	"time"
 
-	"github.com/danielgtaylor/huma/v2"
+	"suodi/control/api/endpoint"
 )
 
 const (
@@ -23,7 +22,7 @@ const (
 type boundedWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
-	ctx     context.Context // cancelled with errRevoked when the token is revoked; nil: there is none
+	ctx     context.Context // cancelled with ErrRevoked when the token is revoked; nil: there is none
 	began   bool
 	status  int    // of the response; 0: 200
 	request string // the operation's id, for metrics; empty: the request is not counted
@@ -52,11 +51,11 @@ func (s *service) answered(w *boundedWriter, began time.Time) {
 	if w.status >= http.StatusInternalServerError || w.status >= http.StatusBadRequest && w.changes {
 		level = slog.LevelInfo
 	}
-	if now := s.now().Unix(); w.status == http.StatusServiceUnavailable && s.busy.Swap(now) == now {
+	if now := s.Now().Unix(); w.status == http.StatusServiceUnavailable && s.busy.Swap(now) == now {
 		level = slog.LevelDebug
 	}
 	if id := w.Header().Get("X-Request-Id"); id != "" {
-		s.logger.Log(context.Background(), level, "request", "request", id, "operation", w.request, "status", cmp.Or(w.status, http.StatusOK), "took", time.Since(began))
+		s.Logger.Log(context.Background(), level, "request", "request", id, "operation", w.request, "status", cmp.Or(w.status, http.StatusOK), "took", time.Since(began))
 	}
 }
 
@@ -64,7 +63,7 @@ func (s *service) answered(w *boundedWriter, began time.Time) {
 // deadlines, and those cannot stall.
 func (w *boundedWriter) deadline(at time.Time) { _ = w.control.SetWriteDeadline(at) }
 
-// endWith makes writing fail when ctx is cancelled with errRevoked, if the response has begun. One
+// endWith makes writing fail when ctx is cancelled with ErrRevoked, if the response has begun. One
 // that has not begun is still written, because it reports the error.
 func (w *boundedWriter) endWith(ctx context.Context) { w.ctx = ctx }
 
@@ -75,8 +74,8 @@ func (w *boundedWriter) WriteHeader(status int) {
 }
 
 func (w *boundedWriter) Write(p []byte) (n int, err error) {
-	if w.began && w.ctx != nil && errors.Is(context.Cause(w.ctx), errRevoked) {
-		return 0, errRevoked
+	if w.began && w.ctx != nil && errors.Is(context.Cause(w.ctx), endpoint.ErrRevoked) {
+		return 0, endpoint.ErrRevoked
 	}
 	w.began = true
 	defer w.deadline(time.Time{}) // streams may pause for long
@@ -100,13 +99,3 @@ func (w *boundedWriter) Flush() {
 
 // Unwrap is for http.ResponseController.
 func (w *boundedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
-
-// sendHeader sends the header of a stream at once: the body may take long to begin, and clients
-// give up on servers that do not answer.
-func sendHeader(stream huma.Context) io.Writer {
-	w := stream.BodyWriter()
-	if flusher, ok := w.(http.Flusher); ok {
-		flusher.Flush()
-	}
-	return w
-}

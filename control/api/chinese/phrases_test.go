@@ -53,6 +53,11 @@ func phrases(t *testing.T, folder string) (found []string) {
 						add(n.Args[len(n.Args)-1])
 					}
 				}
+				if f, ok := n.Fun.(*ast.SelectorExpr); ok && slices.Contains(speaking, path.Base(folder)) {
+					if f.Sel.Name == "New" || f.Sel.Name == "Errorf" {
+						add(n.Args[0])
+					}
+				}
 				if isIn(folder, rules) { // people read all mistakes in rule sets
 					if f, ok := n.Fun.(*ast.SelectorExpr); ok && slices.Contains([]string{"errorf", "errorAt", "warn", "fail", "failAt"}, f.Sel.Name) && len(n.Args) > 1 {
 						for _, arg := range n.Args[:2] {
@@ -62,12 +67,12 @@ func phrases(t *testing.T, folder string) (found []string) {
 					break
 				}
 				// Users see the last arguments of these functions.
-				if name, ok := n.Fun.(*ast.Ident); ok && len(n.Args) > 1 {
+				if name := calledName(n); name != "" && len(n.Args) > 1 {
 					if why, ok := n.Args[0].(*ast.SelectorExpr); ok && path.Base(folder) == stored {
 						found = append(found, refusal(why.Sel.Name, n.Args[1])...)
 						break
 					}
-					switch name.Name {
+					switch name {
 					case "refuse", "refuseURL":
 						if path.Base(folder) == "qr" { // its arguments are a field, a format and values
 							add(n.Args[1])
@@ -75,9 +80,9 @@ func phrases(t *testing.T, folder string) (found []string) {
 						}
 						add(n.Args[len(n.Args)-2])
 						add(n.Args[len(n.Args)-1])
-					case "fieldProblem":
+					case "FieldProblem":
 						add(n.Args[len(n.Args)-1])
-					case "problem", "unauthorized":
+					case "Problem", "unauthorized":
 						add(n.Args[1])
 					case "writeProblem":
 						add(n.Args[3])
@@ -105,6 +110,22 @@ func phrases(t *testing.T, folder string) (found []string) {
 	}
 	return found
 }
+
+// calledName returns the name of a function that is called, if it is of the caller's own package or of endpoint.
+func calledName(call *ast.CallExpr) string {
+	switch function := call.Fun.(type) {
+	case *ast.Ident:
+		return function.Name
+	case *ast.SelectorExpr:
+		if qualifier, ok := function.X.(*ast.Ident); ok && qualifier.Name == "endpoint" {
+			return function.Sel.Name
+		}
+	}
+	return ""
+}
+
+// speaking names the packages of rules all of whose errors are shown to users as they are.
+var speaking = []string{}
 
 // refusal returns what the API makes of the names of things that the state lacks, or has too many of.
 func refusal(why string, of ast.Expr) []string {
@@ -153,7 +174,7 @@ const (
 // leastMessages is how many messages the source has at least, by the name of a folder that they are in or below. If
 // fewer are found, the code has moved or makes its messages another way, and phrases has to learn that.
 var leastMessages = map[string]int{
-	"api": 320, "link": 190, "catalog": 40, files: 150, stored: 20, rules: 250, "control": 780,
+	"api": 80, "feature": 415, "link": 190, "catalog": 40, files: 150, stored: 20, rules: 250, "control": 810,
 }
 
 // sourceFolders returns every folder whose messages may reach the API's clients.

@@ -12,6 +12,7 @@ import (
 	"os"
 
 	"suodi/control/api"
+	"suodi/control/feature/fleet"
 )
 
 func main() {
@@ -30,7 +31,7 @@ func main() {
 // document returns the document of an API without a backend. A Cluster must be set for its routes to
 // be included, but is never called.
 func document() ([]byte, error) {
-	server := api.New(api.Config{Cluster: struct{ api.Cluster }{}})
+	server := api.New(api.Config{Cluster: struct{ fleet.Cluster }{}})
 	answer := httptest.NewRecorder()
 	server.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/openapi.json", nil))
 	if answer.Code != http.StatusOK {

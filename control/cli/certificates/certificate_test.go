@@ -11,6 +11,7 @@ import (
 	"suodi/control/api"
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
+	"suodi/control/feature/fleet"
 	"suodi/control/state"
 	"suodi/control/state/statetest"
 	"suodi/raftstore"
@@ -21,7 +22,7 @@ import (
 func TestClusterSetupKeepsTheRest(t *testing.T) {
 	t.Parallel()
 	cluster := statetest.New(t)
-	server := httptest.NewTLSServer(api.New(api.Config{Backend: cluster, Cluster: struct{ api.Cluster }{}}))
+	server := httptest.NewTLSServer(api.New(api.Config{Backend: cluster, Cluster: struct{ fleet.Cluster }{}}))
 	t.Cleanup(server.Close)
 	plain := httptest.NewServer(server.Config.Handler)
 	t.Cleanup(plain.Close)

@@ -15,6 +15,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/client"
+	"suodi/control/feature/fleet"
 	"suodi/control/lib/configfile"
 	"suodi/control/protocol/identity"
 	"suodi/control/state/statepb"
@@ -65,7 +66,7 @@ func newSite(t *testing.T) *site {
 	cluster.Do(&statepb.Operation{Operation: &statepb.Operation_PutAuthority{PutAuthority: &statepb.PutAuthority{
 		Authority: &statepb.Authority{Certificate: authority.Certificate(), Key: key},
 	}}})
-	server := httptest.NewServer(api.New(api.Config{Backend: cluster, Cluster: struct{ api.Cluster }{}}))
+	server := httptest.NewServer(api.New(api.Config{Backend: cluster, Cluster: struct{ fleet.Cluster }{}}))
 	t.Cleanup(server.Close)
 	s := &site{t: t, dir: t.TempDir(), token: cluster.Token()}
 	s.set("api", server.Listener.Addr().String())

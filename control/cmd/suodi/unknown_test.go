@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"suodi/control/api"
+	"suodi/control/api/endpoint"
 	"suodi/control/cli"
 	"suodi/control/client"
 )
@@ -83,7 +83,7 @@ func TestClusterOutcomeUnknown(t *testing.T) {
 	lost := func(w http.ResponseWriter) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusServiceUnavailable)
-		_, _ = io.WriteString(w, `{"type":"`+api.OutcomeUnknown+`","status":503,"title":"Service Unavailable","detail":"not known"}`)
+		_, _ = io.WriteString(w, `{"type":"`+endpoint.OutcomeUnknown+`","status":503,"title":"Service Unavailable","detail":"not known"}`)
 	}
 	f, address, token := startFlaky(t, 0, hangUp)
 	suodi := func(spoil func(http.ResponseWriter), args ...string) (stdout, stderr string, code int) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"strings"
 )
 
 // Buckets is the number of buckets of the key space. Changing this breaks
@@ -25,6 +26,18 @@ type Key struct {
 
 // String returns "domain/slug" for people; the slug is not escaped.
 func (k Key) String() string { return string(k.Domain) + "/" + string(k.Slug) }
+
+// ParseName parses what String returns, such as go.example.com/poster, or the link's short URL.
+func ParseName(name string) (Key, error) {
+	name = strings.TrimPrefix(strings.TrimPrefix(name, "https://"), "http://")
+	host, path, _ := strings.Cut(name, "/")
+	domain, err := ParseDomain(host)
+	if err != nil {
+		return Key{}, err
+	}
+	slug, err := ParseSlug(path)
+	return Key{Domain: domain, Slug: slug}, err
+}
 
 // Bytes returns the flat key: domain, 0x00, slug.
 func (k Key) Bytes() []byte {

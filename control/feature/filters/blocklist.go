@@ -1,0 +1,238 @@
+package filters
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/transfer"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/safety"
+	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+)
+
+// blocklistTimeout is how long uploading a list may take.
+const blocklistTimeout = 2 * time.Minute
+
+// BlocklistBody is a block list as the API returns it.
+type BlocklistBody struct {
+	Name   string `json:"name"`
+	Action string `json:"action" doc:"Response to visits: refuse (a 403 page) or ban (a 451 page)."`
+	Reason string `json:"reason" doc:"Reason shown on the page; empty: none."`
+	Source string `json:"source" doc:"Where the list comes from, for display."`
+	Hosts  uint64 `json:"hosts" doc:"Number of hosts in the list."`
+	URLs   uint64 `json:"urls" doc:"Number of URL hashes in the list."`
+	Digest string `json:"digest,omitempty" doc:"Hash of all entries; only present when a single list is read."`
+	endpoint.Changed
+}
+
+func showBlocklist(view *catalog.View, l *state.Blocklist) (BlocklistBody, error) {
+	body := BlocklistBody{
+		Name: l.GetName(), Action: "refuse", Reason: l.GetReason(), Source: l.GetSource(), Hosts: l.GetHosts(), URLs: l.GetUrls(), Digest: l.Digest,
+		Changed: endpoint.ChangedOf(view.Actors, l, l.Revision),
+	}
+	if l.GetBan() {
+		body.Action = "ban"
+	}
+	return body, nil
+}
+
+type listBlocklistsOutput struct {
+	Body struct {
+		Lists []BlocklistBody `json:"lists" doc:"Sorted by name."`
+	}
+}
+
+type putBlocklistInput struct {
+	endpoint.NamePath
+	endpoint.WriteInput
+	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the list's current ETag."`
+	Action  string `query:"action" enum:"refuse,ban" default:"refuse" doc:"Response to visits to the links that the list blocks: refuse (a 403 page) or ban (a 451 page)."`
+	Reason  string `query:"reason" maxLength:"200" doc:"Reason shown on the page."`
+	Source  string `query:"source" maxLength:"200" doc:"Where the list comes from, for display."`
+	SkipBad bool   `query:"skip_bad" doc:"Skip invalid lines; otherwise a single invalid line makes the request fail."`
+	DryRun  bool   `query:"dry_run" doc:"Report which links would be affected without changing anything."`
+	RawBody []byte `contentType:"text/plain"`
+}
+
+type putBlocklistOutput struct {
+	Status int
+	ETag   string `header:"ETag"`
+	Behind string `header:"Suodi-Edges-Behind" doc:"With 202: comma-separated ids of the edges that did not receive the change in time."`
+	Body   struct {
+		BlocklistBody
+		Skipped int                    `json:"skipped" doc:"Number of lines skipped."`
+		Bad     []string               `json:"bad" doc:"The first few skipped lines."`
+		Effect  *blocklist.BlockEffect `json:"effect,omitempty" doc:"Affected links, in a dry run."`
+	}
+}
+
+type checkBlockedInput struct {
+	URL string `query:"url" required:"true" maxLength:"8192" doc:"URL to look up."`
+}
+
+type checkBlockedOutput struct {
+	Body struct {
+		URL     string `json:"url" doc:"Canonical form of the URL. Its hash is looked up in the block lists."`
+		Blocked bool   `json:"blocked"`
+		List    string `json:"list" doc:"Name of the list that contains it; empty: none."`
+		Entry   string `json:"entry" doc:"The matching entry: a host, or the URL."`
+		Action  string `json:"action" doc:"Response to visits: refuse or ban; empty: visitors are redirected."`
+		BlockedEntry
+	}
+}
+
+func (s *Service) registerBlocklists(to *endpoint.Operations) {
+	endpoint.Register(to, endpoint.Operation("list-blocklists", http.MethodGet, "/v1/blocklists", "List the block lists", "blocklists"),
+		endpoint.ListAll(s.Core, state.Blocklists, showBlocklist, func(out *listBlocklistsOutput) *[]BlocklistBody { return &out.Body.Lists }))
+	endpoint.Register(to, endpoint.Operation("get-blocklist", http.MethodGet, "/v1/blocklists/{name}", "Show a block list", "blocklists"), s.getBlocklist)
+	put := endpoint.Operation("put-blocklist", http.MethodPut, "/v1/blocklists/{name}", "Replace a block list with a text file that has one host, URL or hash per line", "blocklists")
+	put.MaxBodyBytes, put.BodyReadTimeout = safety.MaxText+1, blocklistTimeout
+	endpoint.Register(to, put, s.putBlocklist)
+	s.registerBlocklistEdits(to)
+	remove := endpoint.Operation("delete-blocklist", http.MethodDelete, "/v1/blocklists/{name}", "Delete a block list", "blocklists")
+	remove.DefaultStatus = http.StatusNoContent
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/blocklists", func(name string, expected *feedpb.Revision) *statepb.Operation {
+		return &statepb.Operation{Operation: &statepb.Operation_DeleteBlocklist{DeleteBlocklist: &statepb.DeleteBlocklist{Name: name, Expected: expected}}}
+	}))
+	endpoint.Register(to, endpoint.Operation("check-blocked", http.MethodGet, "/v1/blocked", "Find the block list that contains a URL", "blocklists"), s.checkBlocked)
+}
+
+func (s *Service) getBlocklist(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[BlocklistBody], error) {
+	return endpoint.GetOne(s.Core, "block list", state.GetWholeBlocklist, showBlocklist)(ctx, in)
+}
+
+func (s *Service) putBlocklist(ctx context.Context, in *putBlocklistInput) (*putBlocklistOutput, error) {
+	expected, err := endpoint.IfMatch(in.IfMatch)
+	if err != nil {
+		return nil, err
+	}
+	texts := map[string]*string{"reason": &in.Reason, "source": &in.Source}
+	for field, text := range texts {
+		var wrong *link.FieldError
+		if *text, wrong = link.CleanText(field, *text, link.MaxTitle); wrong != nil {
+			return nil, wrong
+		}
+	}
+	text, err := transfer.DecodeText(in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	list, bad, more, err := safety.ParseText(string(text))
+	if err != nil {
+		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the list has "+err.Error())
+	}
+	if len(bad) > 0 && !in.SkipBad {
+		refused := endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf("the list has invalid lines (%d), such as %s; correct them, or skip them with ?skip_bad=true", len(bad)+more, bad[0]))
+		for _, line := range bad {
+			refused.Errors = append(refused.Errors, &huma.ErrorDetail{Location: fmt.Sprintf("body[%d]", line.Line), Message: line.Reason, Value: line.Text})
+		}
+		return nil, refused
+	}
+	put := &statepb.PutBlocklist{
+		List: &statepb.Blocklist{Name: in.Name, Ban: in.Action == "ban", Reason: in.Reason, Source: in.Source}, Expected: expected,
+	}
+	out := &putBlocklistOutput{Status: http.StatusOK}
+	out.Body.Skipped, out.Body.Bad = len(bad)+more, []string{}
+	for _, line := range bad {
+		out.Body.Bad = append(out.Body.Bad, line.Error())
+	}
+	if in.DryRun {
+		err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
+			out.Body.Effect, err = s.effectOf(ctx, r, &state.BlocklistChange{List: put.GetList(), Parts: list.Parts(), Whole: true})
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		put.List.Hosts, put.List.Urls = list.Count()
+		out.Body.BlocklistBody, err = showBlocklist(&catalog.View{}, &state.Blocklist{Blocklist: put.GetList()})
+		return out, err
+	}
+	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/blocklists", in.Name, in.IfMatch, in.Action, in.Reason, in.Source, fmt.Sprint(in.SkipBad), string(in.RawBody))
+	revision, err := s.replaceBlocklist(ctx, r, put, list)
+	if err != nil {
+		return nil, err
+	}
+	shown, err := s.getBlocklist(ctx, &in.NamePath)
+	if err != nil {
+		return nil, err
+	}
+	w := s.Finish(ctx, r, revision)
+	out.Status, out.ETag, out.Behind, out.Body.BlocklistBody = w.Status, shown.ETag, w.Behind, shown.Body
+	return out, nil
+}
+
+// replaceBlocklist replaces a list, unless the request is a retry of one that has.
+func (s *Service) replaceBlocklist(ctx context.Context, r *endpoint.Request, put *statepb.PutBlocklist, list *safety.List) (revision link.Revision, err error) {
+	id := r.Idempotency(ctx, 0)
+	cached, err := s.CachedResult(ctx, r, id)
+	if err != nil {
+		return revision, err
+	}
+	if cached == nil {
+		return blocklist.Replace(ctx, s.Backend, blocklist.Replacement{Put: put, Entries: list, Actor: endpoint.Actor(ctx), Owner: r.Owner, Idempotency: id})
+	}
+	for _, out := range cached.GetOutcomes() {
+		if err := state.Refused(out); err != nil {
+			return revision, err
+		}
+	}
+	return feed.ToRevision(lastRevision(cached)), nil
+}
+
+// lastRevision returns the revision of the last change of a command.
+func lastRevision(result *statepb.Result) *feedpb.Revision {
+	if n := len(result.GetOutcomes()); n > 0 {
+		return result.GetOutcomes()[n-1].GetRevision()
+	}
+	return nil
+}
+
+func (s *Service) checkBlocked(ctx context.Context, in *checkBlockedInput) (*checkBlockedOutput, error) {
+	scheme, _, _ := strings.Cut(in.URL, ":")
+	destination, err := link.ParseDestination(in.URL, link.DestinationPolicy{Schemes: []string{scheme}})
+	if err != nil {
+		return nil, err
+	}
+	out := &checkBlockedOutput{}
+	out.Body.URL = destination.URL
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		set, err := s.Catalog.Blocked(r)
+		if err != nil {
+			return err
+		}
+		rule, from, to := set.Match([]byte(destination.URL))
+		if rule == nil {
+			return nil
+		}
+		out.Body.Blocked, out.Body.List, out.Body.Entry, out.Body.Action = true, rule.List, destination.URL[from:to], "refuse"
+		if rule.Ban {
+			out.Body.Action = "ban"
+		}
+		out.Body.Reason = rule.Reason
+		entry := []byte(out.Body.Entry)
+		if from == 0 { // the whole URL matches, which lists contain as a hash
+			hash := sha256.Sum256(entry)
+			entry = hash[:]
+		}
+		note, err := state.BlockNoteOf(r, rule.List, entry)
+		if note != nil {
+			out.Body.BlockedEntry = entryOf(note, rule.Reason)
+		}
+		return err
+	})
+	return out, err
+}

@@ -1,0 +1,256 @@
+package filters
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+	"suodi/wasm/abi"
+)
+
+// filterBody is a filter as the API returns it.
+type filterBody struct {
+	Name     string               `json:"name"`
+	Newest   int                  `json:"newest" doc:"Number of the newest version."`
+	Current  int                  `json:"current" doc:"Number of the active version; 0: none."`
+	Staged   int                  `json:"staged" doc:"Number of the version that promote activates; 0: none."`
+	Canary   *canaryBody          `json:"canary,omitempty" doc:"The version that runs on some visits; absent: none."`
+	History  []int                `json:"history" doc:"Previously active versions that rollback can return to, oldest first."`
+	Chain    int                  `json:"chain" doc:"Position in the chain, from 1; 0: not in the chain."`
+	Bound    boundBody            `json:"bound" doc:"Links and domains that bind it by name."`
+	Note     string               `json:"note,omitempty" doc:"Note on the filter's state. In lists, it does not mention bindings with parameters that do not fit the filter."`
+	Params   map[string]abi.Param `json:"params" doc:"Parameters that the filter accepts: those of the active version, or of the newest if none is active."`
+	Revision link.Revision        `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
+	Edges    []filterOnEdge       `json:"edges" doc:"Status of each version on each connected edge."`
+	Forecast *rollout.Forecast    `json:"forecast,omitempty" doc:"After a push: how the version would have changed the outcome of recent visits."`
+	Warnings []*huma.ErrorDetail  `json:"warnings,omitempty" doc:"After a push: conditions that are never or always true, with their locations."`
+}
+
+type canaryBody struct {
+	CanaryFields
+	Version   int       `json:"version"`
+	StartedAt time.Time `json:"started_at" doc:"When it was started, or its share of visits last changed."`
+	StartedBy string    `json:"started_by" doc:"Id of the token that started it."`
+}
+
+type boundBody struct {
+	Links   int      `json:"links" doc:"Number of links; 1000 means 1000 or more."`
+	Domains []string `json:"domains"`
+}
+
+type filterOnEdge struct {
+	Edge    string     `json:"edge"`
+	Version int        `json:"version" doc:"0: no version is active, so every visit passes."`
+	Canary  bool       `json:"canary,omitempty"`
+	Hash    string     `json:"hash" doc:"SHA-256 of the module that runs on this edge."`
+	Error   string     `json:"error,omitempty" doc:"Why this version cannot run on this edge."`
+	Tripped bool       `json:"tripped,omitempty" doc:"Whether its circuit breaker is open: it failed too often, so it does not run and its fail mode applies."`
+	Tally   *tallyBody `json:"tally,omitempty" doc:"Number of its verdicts on this edge since the edge started or loaded it."`
+}
+
+// tallyBody counts visits by verdict.
+type tallyBody struct {
+	Visits  uint64 `json:"visits"`
+	Passed  uint64 `json:"passed"`
+	Allowed uint64 `json:"allowed"`
+	Denied  uint64 `json:"denied"`
+	Guided  uint64 `json:"guided"`
+	Routed  uint64 `json:"routed"`
+	Failed  uint64 `json:"failed" doc:"Visits on which it failed, so its fail mode applied."`
+	Erred   uint64 `json:"erred" doc:"Visits with a condition that could not be evaluated, not including the visits counted in \"failed\"."`
+}
+
+type filterOutput = endpoint.Output[filterBody]
+
+type listFiltersOutput struct {
+	Body struct {
+		Filters []filterBody `json:"filters"`
+	}
+}
+
+// FilterPath names one filter.
+type FilterPath struct {
+	Name string `path:"name" maxLength:"63" doc:"The filter's name."`
+}
+
+func (s *Service) registerFilters(to *endpoint.Operations) {
+	push := endpoint.Operation("push-filter", http.MethodPost, "/v1/filters/{name}", "Push a rule set or a module as the filter's next version", "filters")
+	push.RequestBody = &huma.RequestBody{
+		Required: true, Description: "A rule set, or a WebAssembly module of at most 4 MiB.",
+		Content: map[string]*huma.MediaType{
+			"application/yaml": {Schema: &huma.Schema{Type: "string"}},
+			"application/wasm": {Schema: &huma.Schema{Type: "string", Format: "binary"}},
+		},
+	}
+	push.MaxBodyBytes = state.MaxUpload
+	push.DefaultStatus = http.StatusCreated
+	endpoint.Register(to, push, s.pushFilter)
+	endpoint.Register(to, endpoint.Operation("promote-filter", http.MethodPost, "/v1/filters/{name}/promote",
+		"Activate the staged version or start it as a canary, or activate a running canary", "filters"), s.promoteFilter)
+	endpoint.Register(to, endpoint.Operation("rollback-filter", http.MethodPost, "/v1/filters/{name}/rollback",
+		"End the canary, or return to the previously active version", "filters"), s.rollbackFilter)
+	remove := endpoint.Operation("delete-filter", http.MethodDelete, "/v1/filters/{name}", "Delete a filter that is not in use", "filters")
+	remove.DefaultStatus = http.StatusNoContent
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/filters", func(name string, expected *feedpb.Revision) *statepb.Operation {
+		return &statepb.Operation{Operation: &statepb.Operation_DeleteFilter{DeleteFilter: &statepb.DeleteFilter{Name: name, Expected: expected}}}
+	}))
+	endpoint.Register(to, endpoint.Operation("list-filters", http.MethodGet, "/v1/filters", "List the filters", "filters"), s.listFilters)
+	endpoint.Register(to, endpoint.Operation("get-filter", http.MethodGet, "/v1/filters/{name}", "Show a filter", "filters"),
+		func(ctx context.Context, in *FilterPath) (*filterOutput, error) {
+			body, err := s.readFilter(ctx, in.Name)
+			return endpoint.Answer(endpoint.Found(body.Revision), body), err
+		})
+	s.registerChecks(to)
+	s.registerVersions(to)
+	s.registerHistory(to)
+}
+
+func (s *Service) readFilter(ctx context.Context, name string) (body filterBody, err error) {
+	found := false
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		var f state.Filter
+		if f, found, err = state.GetFilter(r, name); err != nil || !found {
+			return err
+		}
+		chain, err := state.GetChain(r)
+		if err != nil {
+			return err
+		}
+		if body, err = s.showFilter(r, f, chain); err != nil || body.Note != "" {
+			return err
+		}
+		body.Note, err = catalog.Mismatches(r, f, chain)
+		return err
+	})
+	if err != nil {
+		return body, err
+	}
+	if !found {
+		return body, endpoint.Problem(http.StatusNotFound, "there is no filter "+name)
+	}
+	return body, nil
+}
+
+func (s *Service) listFilters(ctx context.Context, _ *struct{}) (*listFiltersOutput, error) {
+	out := &listFiltersOutput{}
+	out.Body.Filters = []filterBody{}
+	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		chain, err := state.GetChain(r)
+		if err != nil {
+			return err
+		}
+		filters, err := state.Filters(r)
+		if err != nil {
+			return err
+		}
+		for _, f := range filters {
+			body, err := s.showFilter(r, f, chain)
+			if err != nil {
+				return err
+			}
+			out.Body.Filters = append(out.Body.Filters, body)
+		}
+		return nil
+	})
+	return out, err
+}
+
+func (s *Service) showFilter(r raftstore.Reader, f state.Filter, chain state.Chain) (filterBody, error) {
+	body := filterBody{
+		Name: f.GetName(), Newest: int(f.GetNewest()), Current: int(f.GetCurrent()), Staged: int(f.GetStaged()),
+		Canary: showCanary(f.GetCanary()), History: []int{}, Params: map[string]abi.Param{}, Revision: f.Revision,
+		Edges: []filterOnEdge{},
+	}
+	for _, n := range f.GetHistory() {
+		body.History = append(body.History, int(n))
+	}
+	for i, place := range chain.GetPlaces() {
+		if place.GetFilter() == f.GetName() && body.Chain == 0 {
+			body.Chain = i + 1
+		}
+	}
+	bound, err := state.Bound(r, f.GetName())
+	if err != nil {
+		return body, err
+	}
+	body.Bound = boundBody{Links: bound.Links, Domains: append([]string{}, bound.Domains...)}
+	if body.Current == 0 && body.Canary == nil && (body.Chain != 0 || bound.Links > 0 || len(bound.Domains) > 0) {
+		body.Note = "no version is active, so the filter passes every visit"
+	}
+	shown := f.GetCurrent()
+	if shown == 0 {
+		shown = f.GetNewest()
+	}
+	version, err := state.GetVersion(r, f.GetName(), shown)
+	if err != nil {
+		return body, err
+	}
+	if params, err := catalog.DeclaredParams(version.GetManifest(), f.GetSecrets()); err == nil && params != nil {
+		body.Params = params
+	}
+	for _, edge := range s.Backend.Edges() {
+		body.Edges = append(body.Edges, onEdge(edge, f.GetName())...)
+	}
+	return body, nil
+}
+
+func showCanary(c *statepb.Canary) *canaryBody {
+	if c == nil {
+		return nil
+	}
+	return &canaryBody{
+		CanaryFields: *showTrial(c.GetTrial()), Version: int(c.GetVersion()),
+		StartedAt: time.Unix(0, c.GetStartedAt()).UTC(), StartedBy: c.GetStartedBy(),
+	}
+}
+
+// onEdge returns the status of each version of a filter on an edge.
+func onEdge(edge feed.Edge, name string) (rows []filterOnEdge) {
+	for _, status := range edge.Filters {
+		if status.GetName() != name {
+			continue
+		}
+		row := filterOnEdge{
+			Edge: edge.ID, Version: int(status.GetVersion()), Canary: status.GetCanary(),
+			Hash: hex.EncodeToString(status.GetHash()), Error: status.GetError(),
+		}
+		for _, t := range edge.Tallies {
+			if t.GetName() == name && t.GetVersion() == status.GetVersion() && bytes.Equal(t.GetHash(), status.GetHash()) {
+				row.Tally, row.Tripped = showTally(t), t.GetTripped()
+			}
+		}
+		// Edges report a filter twice if it is both in the chain and bound by name.
+		if !slices.ContainsFunc(rows, func(other filterOnEdge) bool {
+			return other.Version == row.Version && other.Canary == row.Canary && other.Hash == row.Hash && other.Error == row.Error
+		}) {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func showTally(t *feedpb.FilterTally) *tallyBody {
+	return &tallyBody{
+		Visits: t.GetPassed() + t.GetAllowed() + t.GetDenied() + t.GetGuided() + t.GetRouted() + t.GetFailed(),
+		Passed: t.GetPassed(), Allowed: t.GetAllowed(), Denied: t.GetDenied(), Guided: t.GetGuided(), Routed: t.GetRouted(),
+		Failed: t.GetFailed(), Erred: t.GetErred(),
+	}
+}
+
+// versionName names a version of a filter for people.
+func versionName(name string, number int) string { return name + " version " + strconv.Itoa(number) }

@@ -1,0 +1,72 @@
+package filters
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/state"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+)
+
+// eventBody is an event in the history of a filter.
+type eventBody struct {
+	Number   int           `json:"number"`
+	At       time.Time     `json:"at"`
+	By       string        `json:"by" doc:"Id of the user or token that caused it, or system for the control plane itself."`
+	Name     string        `json:"by_name,omitempty" doc:"Name of the user or token, even after removal; absent: the name has been erased, or it was the control plane."`
+	What     string        `json:"what" enum:"pushed,promoted,canary started,canary changed,canary ended,canary halted,rolled back" doc:"What happened."`
+	Version  int           `json:"version" doc:"Affected version; for a rollback, the version that became active; 0: none."`
+	Previous int           `json:"previous" doc:"Previously active version; 0: none."`
+	Reason   string        `json:"reason,omitempty" doc:"Why a canary was halted."`
+	Canary   *CanaryFields `json:"canary,omitempty"`
+}
+
+type historyOutput struct {
+	Body struct {
+		Events []eventBody `json:"events" doc:"Newest first; the last 200 are kept."`
+	}
+}
+
+var eventNames = map[statepb.Happened]string{
+	statepb.Happened_HAPPENED_PUSHED:         "pushed",
+	statepb.Happened_HAPPENED_PROMOTED:       "promoted",
+	statepb.Happened_HAPPENED_CANARY_STARTED: "canary started",
+	statepb.Happened_HAPPENED_CANARY_CHANGED: "canary changed",
+	statepb.Happened_HAPPENED_CANARY_ENDED:   "canary ended",
+	statepb.Happened_HAPPENED_CANARY_HALTED:  "canary halted",
+	statepb.Happened_HAPPENED_ROLLED_BACK:    "rolled back",
+}
+
+func (s *Service) registerHistory(to *endpoint.Operations) {
+	endpoint.Register(to, endpoint.Operation("get-filter-history", http.MethodGet, "/v1/filters/{name}/history", "Show the history of a filter", "filters"), s.getHistory)
+}
+
+func (s *Service) getHistory(ctx context.Context, in *FilterPath) (*historyOutput, error) {
+	out := &historyOutput{}
+	out.Body.Events = []eventBody{}
+	names, err := s.Actors(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		events, err := state.Events(r, in.Name)
+		for _, e := range slices.Backward(events) {
+			out.Body.Events = append(out.Body.Events, eventBody{
+				Number: int(e.GetNumber()), At: time.Unix(0, e.GetAt()).UTC(), By: e.GetBy(), Name: names[e.GetBy()], What: eventNames[e.GetWhat()],
+				Version: int(e.GetVersion()), Previous: int(e.GetPrevious()), Reason: e.GetReason(), Canary: showTrial(e.GetTrial()),
+			})
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if len(out.Body.Events) == 0 {
+		return nil, endpoint.Problem(http.StatusNotFound, "there is no filter "+in.Name)
+	}
+	return out, nil
+}

@@ -1,0 +1,132 @@
+package fleet
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/cluster"
+	"suodi/control/state/statepb"
+)
+
+// Cluster manages the nodes of the control plane. Any node accepts changes and forwards them to the
+// leader.
+type Cluster interface {
+	// Describe returns the status of the cluster as this node sees it. It waits at most a second
+	// for the other nodes.
+	Describe(ctx context.Context) (*cluster.Status, error)
+	// RemoveNode removes a node permanently.
+	RemoveNode(ctx context.Context, id string) error
+	// Lead makes a node the leader; when id is empty, any other node.
+	Lead(ctx context.Context, id string) error
+	// SetVoters sets how many voters there should be.
+	SetVoters(ctx context.Context, voters int) error
+	// Finalization returns the operation that finalizes an upgrade, after which older versions of
+	// the program cannot be started; nil when there is nothing to finalize.
+	Finalization(ctx context.Context) (*statepb.Operation, error)
+	// Backup returns a consistent copy of all data of the cluster, and its size in bytes. The
+	// caller must close it.
+	Backup(ctx context.Context) (io.ReadCloser, int64, error)
+}
+
+// unlessDry makes a change that is not a command, unless the request is a dry run: see guarded.ProposeOn.
+func unlessDry(ctx context.Context, change func() error) error {
+	if endpoint.CallerOf(ctx).IsDryRun() {
+		return endpoint.ErrDryRun
+	}
+	return change()
+}
+
+// ClusterStatus is the cluster as the API returns it.
+type ClusterStatus cluster.Status
+
+type clusterOutput struct {
+	Body *ClusterStatus
+}
+
+type nodeInput struct {
+	ID string `path:"id" maxLength:"128"`
+}
+
+type leadInput struct {
+	Body struct {
+		Node string `json:"node,omitempty" maxLength:"128" doc:"Id of the new leader; default: any other voter."`
+	}
+}
+
+type votersInput struct {
+	Body struct {
+		Voters int `json:"voters" enum:"1,3,5,7" doc:"Number of control nodes that vote."`
+	}
+}
+
+func (s *Service) registerCluster(to *endpoint.Operations, nodes Cluster) {
+	if nodes == nil {
+		return
+	}
+	describe := func(ctx context.Context) (*clusterOutput, error) {
+		status, err := nodes.Describe(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for i, hint := range status.Hints {
+			status.Hints[i] = endpoint.ToReader(ctx, hint)
+		}
+		return &clusterOutput{(*ClusterStatus)(status)}, nil
+	}
+	after := func(ctx context.Context, err error) (*clusterOutput, error) {
+		if err != nil {
+			return nil, err
+		}
+		return describe(ctx)
+	}
+	endpoint.Register(to, endpoint.Operation("get-cluster", http.MethodGet, "/v1/cluster", "Show the control nodes", "cluster"),
+		func(ctx context.Context, _ *struct{}) (*clusterOutput, error) { return describe(ctx) })
+	endpoint.Register(to, endpoint.Operation("remove-node", http.MethodDelete, "/v1/cluster/nodes/{id}", "Remove a control node permanently", "cluster"),
+		func(ctx context.Context, in *nodeInput) (*clusterOutput, error) {
+			return after(ctx, unlessDry(ctx, func() error { return nodes.RemoveNode(ctx, in.ID) }))
+		})
+	endpoint.Register(to, endpoint.Operation("transfer-leadership", http.MethodPost, "/v1/cluster/leader", "Transfer leadership to another control node", "cluster"),
+		func(ctx context.Context, in *leadInput) (*clusterOutput, error) {
+			return after(ctx, unlessDry(ctx, func() error { return nodes.Lead(ctx, in.Body.Node) }))
+		})
+	endpoint.Register(to, endpoint.Operation("set-voters", http.MethodPut, "/v1/cluster/voters", "Set the number of control nodes that vote", "cluster"),
+		func(ctx context.Context, in *votersInput) (*clusterOutput, error) {
+			return after(ctx, unlessDry(ctx, func() error { return nodes.SetVoters(ctx, in.Body.Voters) }))
+		})
+	finalize := endpoint.Operation("finalize-cluster", http.MethodPost, "/v1/cluster/finalize", "Finalize an upgrade", "cluster")
+	finalize.Description = "Activates the newest cluster version that all control nodes support, and the features that depend on it. " +
+		"After that, older releases can no longer use the data. This happens automatically 24 hours after the last node is upgraded."
+	endpoint.Register(to, finalize, func(ctx context.Context, _ *struct{}) (*clusterOutput, error) {
+		finalize, err := nodes.Finalization(ctx)
+		if err == nil && finalize != nil {
+			_, err = s.Backend.Propose(ctx, &statepb.Command{Actor: endpoint.Actor(ctx), Operations: []*statepb.Operation{finalize}})
+		}
+		return after(ctx, err)
+	})
+	backup := endpoint.Operation("back-up-cluster", http.MethodGet, "/v1/cluster/backup", "Back up all cluster data", "cluster")
+	backup.Description = "A consistent copy of all data, including secrets, with checksums. `suodi cluster restore` creates a cluster from it."
+	backup.Responses = endpoint.FileOf("The backup.", "application/octet-stream")
+	endpoint.Register(to, backup, func(ctx context.Context, _ *struct{}) (*huma.StreamResponse, error) {
+		from, size, err := nodes.Backup(ctx)
+		if err != nil {
+			return nil, err
+		}
+		now := s.Now() // the cluster's time, by which backups are dated
+		return &huma.StreamResponse{Body: func(answer huma.Context) {
+			answer.SetHeader("Content-Type", "application/octet-stream")
+			answer.SetHeader("Content-Length", strconv.FormatInt(size, 10))
+			answer.SetHeader("Date", now.UTC().Format(http.TimeFormat))
+			// If it fails, the client notices by the length.
+			_, err := io.Copy(answer.BodyWriter(), from)
+			if err = errors.Join(err, from.Close()); err != nil {
+				s.Log(ctx).Warn("cannot complete backup", "error", err)
+			}
+		}}, nil
+	})
+}

@@ -1,0 +1,151 @@
+package fleet
+
+import (
+	"context"
+	"net/http"
+	"time"
+	"unicode/utf8"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/protocol/identity"
+	"suodi/control/state"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+)
+
+// JoinTokenBody is a join token as the API returns it, without its text.
+type JoinTokenBody struct {
+	ID        string     `json:"id"`
+	Role      string     `json:"role" doc:"Role of the node that joins with it."`
+	Node      string     `json:"node,omitempty" doc:"Name of the node that joins with it; absent: any free one."`
+	CreatedAt time.Time  `json:"created_at"`
+	CreatedBy string     `json:"created_by" doc:"Id of the API token that created it."`
+	ExpiresAt time.Time  `json:"expires_at"`
+	UsedBy    string     `json:"used_by,omitempty" doc:"Name of the node that joined with it."`
+	UsedAt    *time.Time `json:"used_at,omitempty"`
+}
+
+type newJoinTokenBody struct {
+	JoinTokenBody
+	Token string `json:"token" doc:"The join token. It is not shown again."`
+}
+
+type createJoinTokenInput struct {
+	endpoint.WriteInput
+	Body struct {
+		Role string `json:"role" enum:"voter,edge,relay" doc:"Role of the node: voter, a control node; edge, a redirect node; relay, a redirect node that also relays the feed to others."`
+		Node string `json:"node,omitempty" maxLength:"128" doc:"Name of the node. It replaces an existing node of that name. Default: any free name."`
+		TTL  int    `json:"ttl,omitempty" minimum:"1" maximum:"2592000" doc:"Seconds until it expires; default: 3600."`
+	}
+	RawBody []byte
+}
+
+type listJoinTokensOutput struct {
+	Body struct {
+		JoinTokens []JoinTokenBody `json:"join_tokens" doc:"Oldest first; used and expired ones are kept for a week."`
+	}
+}
+
+type deleteJoinTokenInput struct {
+	endpoint.WriteInput
+	ID string `path:"id" doc:"The join token's id."`
+}
+
+const defaultJoinTTL = 3600 // seconds
+
+func (s *Service) registerJoinTokens(to *endpoint.Operations) {
+	create := endpoint.Operation("create-join-token", http.MethodPost, "/v1/join-tokens", "Create a join token", "cluster")
+	create.DefaultStatus = http.StatusCreated
+	endpoint.Register(to, create, s.createJoinToken)
+	endpoint.Register(to, endpoint.Operation("list-join-tokens", http.MethodGet, "/v1/join-tokens", "List the join tokens", "cluster"), s.listJoinTokens)
+	remove := endpoint.Operation("delete-join-token", http.MethodDelete, "/v1/join-tokens/{id}", "Revoke a join token", "cluster")
+	remove.DefaultStatus = http.StatusNoContent
+	endpoint.Register(to, remove, s.deleteJoinToken)
+}
+
+func (s *Service) createJoinToken(ctx context.Context, in *createJoinTokenInput) (*endpoint.Created[newJoinTokenBody], error) {
+	if in.IdempotencyKey != "" {
+		return nil, endpoint.Problem(http.StatusBadRequest, "Idempotency-Key: a join token is shown only once, so creating it cannot be retried; leave the header out")
+	}
+	if in.Body.Node != "" {
+		if err := identity.CheckNode(in.Body.Node); err != nil {
+			return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "node", "", "must be 1 to 128 bytes of UTF-8 without control characters")
+		}
+	}
+	if in.Body.TTL == 0 {
+		in.Body.TTL = defaultJoinTTL
+	}
+	token, err := s.newJoinToken(ctx)
+	if err != nil {
+		return nil, err
+	}
+	now := time.Now()
+	stored := &statepb.JoinToken{
+		Hash: token.Hash(), Role: in.Body.Role, Node: in.Body.Node,
+		ExpiresAt: now.Add(time.Duration(in.Body.TTL) * time.Second).UnixNano(),
+	}
+	r := endpoint.NewRequest(in.WriteInput, http.StatusCreated)
+	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_PutJoinToken{PutJoinToken: &statepb.PutJoinToken{Token: stored}}})
+	if err != nil {
+		return nil, err
+	}
+	w.ETag = ""
+	stored.CreatedAt, stored.CreatedBy = now.UnixNano(), endpoint.Actor(ctx)
+	shown := showJoinToken(stored)
+	return endpoint.AnswerCreated(w, newJoinTokenBody{JoinTokenBody: shown, Token: token.Text()}, "join-tokens", shown.ID), nil
+}
+
+// newJoinToken returns a new token that pins the cluster's certificate authority.
+func (s *Service) newJoinToken(ctx context.Context) (token identity.Token, err error) {
+	var stored *statepb.Authority
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
+		stored, err = state.Authority(r)
+		return err
+	})
+	if err != nil {
+		return token, err
+	}
+	if stored == nil {
+		return token, endpoint.Problem(http.StatusConflict, "this cluster has no certificate authority: like a `suodi dev` cluster, it runs on one machine and needs no join tokens; `suodi cluster init` creates a cluster with a certificate authority")
+	}
+	authority, err := identity.LoadAuthority(stored.GetCertificate(), stored.GetKey())
+	if err != nil {
+		return token, err
+	}
+	return identity.NewToken(authority.Cluster(), authority.Pin())
+}
+
+func showJoinToken(t *statepb.JoinToken) JoinTokenBody {
+	return JoinTokenBody{
+		ID: identity.TokenID(t.GetHash()), Role: t.GetRole(), Node: t.GetNode(), CreatedAt: endpoint.Time(t.GetCreatedAt()),
+		CreatedBy: t.GetCreatedBy(), ExpiresAt: endpoint.Time(t.GetExpiresAt()), UsedBy: t.GetUsedBy(), UsedAt: endpoint.OptionalTime(t.GetUsedAt()),
+	}
+}
+
+func (s *Service) listJoinTokens(ctx context.Context, _ *struct{}) (*listJoinTokensOutput, error) {
+	out := &listJoinTokensOutput{}
+	out.Body.JoinTokens = []JoinTokenBody{}
+	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		tokens, err := state.JoinTokens(r)
+		for _, t := range tokens {
+			out.Body.JoinTokens = append(out.Body.JoinTokens, showJoinToken(t))
+		}
+		return err
+	})
+	return out, err
+}
+
+func (s *Service) deleteJoinToken(ctx context.Context, in *deleteJoinTokenInput) (*endpoint.ChangeResult, error) {
+	if !utf8.ValidString(in.ID) {
+		return nil, endpoint.Problem(http.StatusNotFound, "there is no such join token")
+	}
+	r := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/join-tokens", in.ID)
+	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_DeleteJoinToken{
+		DeleteJoinToken: &statepb.DeleteJoinToken{Id: in.ID},
+	}})
+	if err != nil {
+		return nil, err
+	}
+	w.ETag = ""
+	return &w, nil
+}

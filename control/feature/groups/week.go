@@ -1,0 +1,136 @@
+package groups
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/groups/calendar"
+	"suodi/control/feature/links"
+	"suodi/control/protocol/link"
+	"suodi/control/state"
+	"suodi/control/state/catalog"
+)
+
+// weekBody is a link that has a week, with what is needed to post it.
+type weekBody struct {
+	Domain   link.Domain     `json:"domain"`
+	Slug     link.Slug       `json:"slug"`
+	ShortURL string          `json:"short_url"`
+	Revision link.Revision   `json:"revision" doc:"Revision of the link. Send it as If-Match when you change an entry, because entries may be renumbered."`
+	Title    string          `json:"title"`
+	URL      string          `json:"url" doc:"Where the link goes between entries."`
+	Open     bool            `json:"open" doc:"Whether the link is active: not paused, and not past its end."`
+	TimeZone string          `json:"time_zone" doc:"Time zone of the domain, in which days and hours are given."`
+	Whole    bool            `json:"whole" doc:"Whether you can see the link itself. Otherwise, you only get today's entries, because they are posted in your groups."`
+	Groups   []string        `json:"groups" doc:"Groups that its entries are posted in, each as the value of the from= parameter in its links: all groups with members on the link's domain and, if the link is in a space, in that space."`
+	For      []string        `json:"for" doc:"Those of the groups that it is for: groups whose live code has one of the link's tags. If there is no such live code, not even one that you cannot see, all of them."`
+	Entries  []weekEntryBody `json:"entries" doc:"Next entry first, past ones last."`
+
+	id uint64 // of the link
+}
+
+// weekEntryBody is an entry of a week with its next time.
+type weekEntryBody struct {
+	link.Entry
+	Number int             `json:"entry" doc:"Number of the entry in the link's week field, from 0."`
+	Post   string          `json:"post" doc:"The text to post, with the short link in it."`
+	Begins *time.Time      `json:"begins" doc:"When it next begins, or when it began if it is active now; null: it is over, or replaced by an entry with a date."`
+	Ends   *time.Time      `json:"ends" doc:"When that occurrence ends."`
+	Today  bool            `json:"today" doc:"Whether it is today in the domain's time zone, or continues from yesterday."`
+	Posts  []groupPostBody `json:"posts" doc:"Groups in which it has been posted or skipped today."`
+
+	day int64 // on which it begins, if it is today
+}
+
+type listWeeksOutput struct {
+	Body struct {
+		Weeks []weekBody `json:"weeks"`
+	}
+}
+
+type calendarOutput struct {
+	ContentType string `header:"Content-Type"`
+	Disposition string `header:"Content-Disposition"`
+	Body        []byte
+}
+
+func (s *Service) registerWeeks(to *endpoint.Operations) {
+	list := endpoint.Operation("list-weeks", http.MethodGet, "/v1/weeks", "List weeks with their entries", "weeks")
+	list.Description = "A week is a link's schedule, in its week field. Use /v1/links to create, change or undo it."
+	endpoint.Register(to, list, s.listWeeks)
+	post := endpoint.Operation("record-week-post", http.MethodPost, "/v1/live-codes/{domain}/{slug}/slots/{slot}/posts", "Record that a week's entry for today was posted in a group", "weeks")
+	post.Description = "GET /v1/weeks then shows this for today, so that colleagues do not post it again."
+	post.DefaultStatus = http.StatusNoContent
+	endpoint.Register(to, post, s.recordPost)
+	get := endpoint.Operation("get-week-calendar", http.MethodGet, "/v1/weeks/{domain}/{slug}/calendar", "Export a link's week as a calendar file (.ics)", "weeks")
+	get.Responses = endpoint.TextOf("The calendar.", "text/calendar")
+	endpoint.Register(to, get, s.getCalendar)
+}
+
+func weekOf(v *catalog.View, l *link.Link, zone *time.Location, now time.Time) weekBody {
+	id, _ := state.ParseID(l.ID) // which the state made
+	body := weekBody{
+		Domain: l.Domain, Slug: l.Slug, ShortURL: v.BaseURL(l.Domain) + "/" + l.Slug.Escaped(), Revision: l.Revision, Title: l.Title, URL: l.URL,
+		Open: showsPage(l, now), TimeZone: zone.String(), Groups: []string{}, For: []string{}, Entries: []weekEntryBody{}, id: id,
+	}
+	now = now.In(zone)
+	today := l.Week.On(link.DayOf(now))
+	for i, e := range l.Week.Entries {
+		shown := weekEntryBody{Entry: e, Number: i, Post: e.Post(body.ShortURL), Today: slices.Contains(today, i), Posts: []groupPostBody{}, day: link.DayOf(now)}
+		if begins, ends, ok := l.Week.Next(i, now); ok {
+			shown.Begins, shown.Ends = &begins, &ends
+			if !begins.After(now) { // maybe yesterday
+				shown.Today, shown.day = true, link.DayOf(begins)
+			}
+		}
+		body.Entries = append(body.Entries, shown)
+	}
+	slices.SortStableFunc(body.Entries, func(a, b weekEntryBody) int {
+		switch {
+		case a.Begins == nil || b.Begins == nil:
+			return cmp.Compare(btoi(a.Begins == nil), btoi(b.Begins == nil))
+		}
+		return a.Begins.Compare(*b.Begins)
+	})
+	return body
+}
+
+func btoi(is bool) int {
+	if is {
+		return 1
+	}
+	return 0
+}
+
+func (s *Service) listWeeks(ctx context.Context, _ *struct{}) (*listWeeksOutput, error) {
+	weeks, err := s.weeksFor(ctx)
+	out := &listWeeksOutput{}
+	out.Body.Weeks = weeks
+	return out, err
+}
+
+func (s *Service) getCalendar(ctx context.Context, in *links.LinkPath) (*calendarOutput, error) {
+	l, d, err := s.links.LinkAt(ctx, *in)
+	if err != nil {
+		return nil, err
+	}
+	if l.Week == nil {
+		return nil, endpoint.Problem(http.StatusNotFound, l.Key().String()+" has no weekly schedule; to add one, set week with PATCH /v1/links")
+	}
+	name := strings.Map(func(r rune) rune {
+		if r == '-' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
+			return r
+		}
+		return '-'
+	}, string(l.Slug))
+	short := d.BaseURL(l.Domain) + "/" + l.Slug.Escaped()
+	return &calendarOutput{
+		ContentType: "text/calendar; charset=utf-8", Disposition: `attachment; filename="` + name + `.ics"`,
+		Body: calendar.Write(l, short, d.TimeZones()(l.Domain), time.Now()),
+	}, nil
+}

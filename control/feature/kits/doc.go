@@ -1,0 +1,3 @@
+// Package kits is the API of templates that make many things at once. Below it, kit reads, fills in and writes their
+// files.
+package kits

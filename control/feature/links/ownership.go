@@ -1,0 +1,140 @@
+package links
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"suodi/control/access/auth"
+	"suodi/control/api/endpoint"
+	"suodi/control/state"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+)
+
+// maxThing is the longest name of a thing, in bytes. The longest link fits, and so does the largest
+// request into one command.
+const maxThing = 400
+
+// ownershipBody lists the things that a declaration owns.
+type ownershipBody struct {
+	Owner  string   `json:"owner"`
+	Things []string `json:"things" doc:"Kind and name of each object, such as link go.example.com/a, sorted."`
+}
+
+// OwnerPath names a declaration.
+type OwnerPath struct {
+	Name string `path:"owner" pattern:"^[a-z0-9][a-z0-9._-]{0,62}$" patternDescription:"up to 63 lower-case letters, digits, dots, hyphens and underscores" doc:"The declaration's name."`
+}
+
+type listOwnershipsInput struct {
+	Owner  string `query:"owner" doc:"Only objects that this declaration owns."`
+	Cursor string `query:"cursor" doc:"next_cursor of the previous page."`
+	Limit  int    `query:"limit" default:"1000" minimum:"1" maximum:"10000" doc:"Maximum number of objects per page."`
+}
+
+type listOwnershipsOutput struct {
+	Body struct {
+		Ownerships []ownershipBody `json:"ownerships" doc:"Sorted by owner. An owner's objects may continue on the next page."`
+		NextCursor string          `json:"next_cursor,omitempty" doc:"Cursor for the next page; absent on the last."`
+	}
+}
+
+type changeOwnershipInput struct {
+	OwnerPath
+	endpoint.WriteInput
+	Body struct {
+		Take    []string `json:"take,omitempty" maxItems:"1000" doc:"Objects to add to the declaration, each as kind and name, such as link go.example.com/a. They must exist and have no other owner."`
+		Release []string `json:"release,omitempty" maxItems:"1000" doc:"Objects to remove from the declaration. They then have no owner."`
+	}
+	RawBody []byte
+}
+
+func (s *Service) registerOwnerships(to *endpoint.Operations) {
+	list := endpoint.Operation("list-ownerships", http.MethodGet, "/v1/ownerships", "List the objects that declarations own", "links")
+	list.Description = "The folder of files that suodi apply reads is a declaration, which owns everything created from it. Requests with the Suodi-Owner header " +
+		"can only change or delete that owner's objects; requests without it can change everything. Deleted objects have no owner."
+	endpoint.Register(to, list, s.listOwnerships)
+	endpoint.Register(to, endpoint.Operation("change-ownership", http.MethodPatch, "/v1/ownerships/{owner}", "Add existing objects to a declaration, or remove them from it", "links"), s.changeOwnership)
+}
+
+// reachesThing reports whether a grant reaches a thing: links are called "link" and domain/slug.
+func reachesThing(grant auth.Grant, thing string) bool {
+	name, isLink := strings.CutPrefix(thing, "link ")
+	domain, _, _ := strings.Cut(name, "/")
+	return !grant.Limited() || isLink && grant.See == nil && grant.Reaches(domain)
+}
+
+func (s *Service) listOwnerships(ctx context.Context, in *listOwnershipsInput) (*listOwnershipsOutput, error) {
+	behind, err := hex.DecodeString(in.Cursor)
+	if err != nil {
+		return nil, endpoint.InvalidCursor(in.Cursor)
+	}
+	out := &listOwnershipsOutput{}
+	things, count, last := map[string][]string{}, 0, string(behind)
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		return state.Ownerships(r, last, func(thing, owner string) bool {
+			if in.Owner != "" && in.Owner != owner || !reachesThing(endpoint.CallerOf(ctx).Grant(), thing) {
+				return true
+			}
+			if count == in.Limit {
+				out.Body.NextCursor = hex.EncodeToString([]byte(last))
+				return false
+			}
+			things[owner] = append(things[owner], thing)
+			count, last = count+1, thing
+			return true
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	out.Body.Ownerships = []ownershipBody{}
+	for _, owner := range slices.Sorted(maps.Keys(things)) {
+		out.Body.Ownerships = append(out.Body.Ownerships, ownershipBody{owner, things[owner]})
+	}
+	return out, nil
+}
+
+// scopeOfThing is the scope needed to change the owner of a thing: the same as for changing the
+// thing itself.
+var scopeOfThing = map[string]auth.Scope{
+	"link": auth.LinksWrite, "template": auth.LinksWrite, "campaign": auth.LinksWrite, "partner": auth.CustomersWrite, "filter": auth.FiltersPush, "platform": auth.PlatformsWrite, "domain": auth.Admin,
+}
+
+func (s *Service) changeOwnership(ctx context.Context, in *changeOwnershipInput) (*endpoint.ChangeResult, error) {
+	for field, things := range map[string][]string{"take": in.Body.Take, "release": in.Body.Release} {
+		if err := s.checkThings(ctx, field, things); err != nil {
+			return nil, err
+		}
+	}
+	r := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "PATCH /v1/ownerships", in.Name, string(in.RawBody))
+	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_ChangeOwnership{ChangeOwnership: &statepb.ChangeOwnership{
+		Owner: in.Name, Take: in.Body.Take, Release: in.Body.Release,
+	}}})
+	if err != nil {
+		return nil, err
+	}
+	w.ETag = ""
+	return &w, nil
+}
+
+func (s *Service) checkThings(ctx context.Context, field string, things []string) error {
+	c := endpoint.CallerOf(ctx)
+	for i, thing := range things {
+		kind, name, _ := strings.Cut(thing, " ")
+		if name == "" || len(thing) > maxThing || !slices.Contains(state.ResourceKinds, kind) {
+			return endpoint.FieldProblem(http.StatusUnprocessableEntity, fmt.Sprintf("%s[%d]", field, i), thing,
+				"must be a kind and a name, such as link go.example.com/a; kinds are "+strings.Join(state.ResourceKinds, ", "))
+		}
+		if scope := scopeOfThing[kind]; !c.Grant().Has(scope) {
+			s.Refused.Note(c, "lacks "+string(scope))
+			return endpoint.Problem(http.StatusForbidden, "the token lacks the scope "+string(scope)+", which "+thing+" needs; use a token that has it")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,277 @@
+package links
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"image"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/lib/qr"
+	"suodi/control/protocol/link"
+)
+
+const (
+	// MaxPicture is the largest uploaded picture, in bytes.
+	MaxPicture = 16 << 20
+	// picturesAtOnce is how many uploaded pictures are processed concurrently: each may use a
+	// core, and as much memory as package qr allows.
+	picturesAtOnce = 2
+	// maxLogoPixels is the largest logo, in pixels. Logos are drawn small.
+	maxLogoPixels = 4_000_000
+)
+
+// QRInput are the options for drawing a code.
+type QRInput struct {
+	Size   int    `query:"size" json:"size,omitempty" minimum:"1" maximum:"4096" doc:"Width and height of the picture in pixels; default: 512."`
+	Margin int    `query:"margin" json:"margin,omitempty" minimum:"1" maximum:"32" doc:"Quiet zone in modules; default: 4."`
+	Level  string `query:"level" json:"level,omitempty" enum:"L,M,Q,H" doc:"Error correction; default: M, or H with a logo."`
+	Style  string `query:"style" json:"style,omitempty" enum:"square,rounded,dots" doc:"Shape of the modules; default: square."`
+	Dark   string `query:"dark" json:"dark,omitempty" doc:"Colour of the modules as rrggbb; default: black."`
+	Light  string `query:"light" json:"light,omitempty" doc:"Background colour as rrggbb; default: white."`
+	Format string `query:"format" json:"format,omitempty" enum:"png,svg" doc:"File format; default: png."`
+}
+
+func (in *QRInput) options() (o qr.Options, f qr.Format, err error) {
+	o.Size, o.Margin = in.Size, in.Margin
+	err = errors.Join(o.Level.UnmarshalText([]byte(in.Level)), o.Style.UnmarshalText([]byte(in.Style)))
+	for _, c := range []struct {
+		name, text string
+		to         *qr.Color
+	}{{"dark", in.Dark, &o.Dark}, {"light", in.Light, &o.Light}} {
+		if c.text == "" || err != nil {
+			continue
+		}
+		parse := qr.ParseColor
+		if c.to == &o.Light {
+			parse = qr.ParseLight
+		}
+		color, wrong := parse(c.text)
+		if wrong != nil {
+			err = &qr.OptionError{Option: c.name, Reason: wrong.Error()}
+		}
+		*c.to = color
+	}
+	if in.Format == "svg" {
+		f = qr.SVG
+	}
+	return o, f, err
+}
+
+type qrOutput struct {
+	ContentType string `header:"Content-Type"`
+	Body        []byte
+}
+
+// LinkQRInput is a request for a link's code.
+type LinkQRInput struct {
+	LinkPath
+	QRInput
+	Source string `query:"source" doc:"Placement of the code, which is recorded with each click; at most 32 characters."`
+}
+
+type logoQRInput struct {
+	LinkQRInput
+	LogoShare int `query:"logo_share" minimum:"1" maximum:"100" doc:"Size of the logo as a percentage of the code's width; default: as large as the error correction allows."`
+	RawBody   []byte
+}
+
+type placementsInput struct {
+	LinkPath
+	Body struct {
+		QRInput
+		Sources []string `json:"sources" minItems:"1" maxItems:"1000" doc:"Names of the placements, at most 32 characters each."`
+		Logo    []byte   `json:"logo,omitempty" doc:"PNG, JPEG, GIF or WebP picture for the middle of each code."`
+	}
+}
+
+type decodeQRInput struct {
+	RawBody []byte
+}
+
+type decodeQROutput struct {
+	Body struct {
+		Codes []codeBody `json:"codes" doc:"Every code in the picture, top to bottom."`
+	}
+}
+
+type codeBody struct {
+	Text    string    `json:"text" doc:"Content of the code."`
+	Kind    qr.Kind   `json:"kind" enum:"url,text" doc:"Kind of content."`
+	URL     string    `json:"url,omitempty" doc:"The URL in canonical form: pass it to POST /v1/links to shorten it."`
+	Problem string    `json:"problem,omitempty" doc:"Why the URL cannot be shortened."`
+	Level   string    `json:"level" doc:"Error correction of the code."`
+	Corners [4][2]int `json:"corners" doc:"Top left, top right, bottom right and bottom left, in pixels."`
+}
+
+func (s *Service) registerQRCodes(to *endpoint.Operations) {
+	get := endpoint.Operation("link-qr", http.MethodGet, "/v1/links/{domain}/{slug}/qr", "Create a link's QR code", "qr")
+	get.Responses = endpoint.FileOf("The code.", "image/png", "image/svg+xml")
+	endpoint.Register(to, get, func(ctx context.Context, in *LinkQRInput) (*qrOutput, error) { return s.linkQR(ctx, in, nil, 0) })
+
+	logo := endpoint.Operation("link-qr-logo", http.MethodPost, "/v1/links/{domain}/{slug}/qr", "Create a link's QR code with a logo", "qr")
+	logo.RequestBody = PictureBody("The logo: a PNG, JPEG, GIF or WebP picture.")
+	logo.Responses = endpoint.FileOf("The code.", "image/png", "image/svg+xml")
+	endpoint.Register(to, logo, s.logoQR)
+
+	placements := endpoint.Operation("link-qr-placements", http.MethodPost, "/v1/links/{domain}/{slug}/qr/placements",
+		"Create a link's QR codes for many placements, as a ZIP file with a table", "qr")
+	placements.Responses = endpoint.FileOf("The archive.", "application/zip")
+	placements.MaxBodyBytes = 2 * endpoint.MaxBody // a logo of the usual size, in base64
+	endpoint.Register(to, placements, s.placementsQR)
+
+	decode := endpoint.Operation("decode-qr", http.MethodPost, "/v1/qr/decode", "Read the QR codes in a picture", "qr")
+	decode.RequestBody = PictureBody("A PNG, JPEG, GIF or WebP picture.")
+	decode.MaxBodyBytes = MaxPicture
+	endpoint.Register(to, decode, s.decodeQR)
+}
+
+func PictureBody(what string) *huma.RequestBody {
+	content := map[string]*huma.MediaType{}
+	for _, kind := range []string{"image/png", "image/jpeg", "image/gif", "image/webp"} {
+		content[kind] = &huma.MediaType{Schema: &huma.Schema{Type: "string", Format: "binary"}}
+	}
+	return &huma.RequestBody{Required: true, Description: what, Content: content}
+}
+
+func (s *Service) shortURL(ctx context.Context, path LinkPath) (string, error) {
+	l, d, err := s.groups.PostedLinkAt(ctx, path)
+	if err != nil {
+		return "", err
+	}
+	return ShowLink(d.View, l).ShortURL, nil
+}
+
+func (s *Service) linkQR(ctx context.Context, in *LinkQRInput, logo image.Image, share int) (*qrOutput, error) {
+	address, err := s.shortURL(ctx, in.LinkPath)
+	if err != nil {
+		return nil, err
+	}
+	options, format, err := in.options()
+	if err != nil {
+		return nil, qrProblem("query", err)
+	}
+	options.Logo, options.LogoShare = logo, share
+	if in.Source != "" {
+		if address, err = qr.WithPlacement(address, in.Source); err != nil {
+			return nil, qrProblem("query", err)
+		}
+	}
+	code, err := qr.Encode(address, options)
+	if err != nil {
+		return nil, qrProblem("query", err)
+	}
+	var b bytes.Buffer
+	if err := code.Draw(&b, format); err != nil {
+		return nil, err
+	}
+	return &qrOutput{ContentType: format.MediaType(), Body: b.Bytes()}, nil
+}
+
+// TakePicture waits until an uploaded picture may be processed; done must be called afterwards.
+func (s *Service) TakePicture(ctx context.Context) (done func(), err error) {
+	select {
+	case s.pictures <- struct{}{}:
+		return func() { <-s.pictures }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (s *Service) readLogo(ctx context.Context, file []byte) (image.Image, error) {
+	done, err := s.TakePicture(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	logo, err := qr.ReadPicture(bytes.NewReader(file), qr.Limits{Pixels: maxLogoPixels})
+	if err != nil {
+		return nil, qrProblem("body", err)
+	}
+	return logo, nil
+}
+
+func (s *Service) logoQR(ctx context.Context, in *logoQRInput) (*qrOutput, error) {
+	logo, err := s.readLogo(ctx, in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	return s.linkQR(ctx, &in.LinkQRInput, logo, in.LogoShare)
+}
+
+func (s *Service) placementsQR(ctx context.Context, in *placementsInput) (*huma.StreamResponse, error) {
+	address, err := s.shortURL(ctx, in.LinkPath)
+	if err != nil {
+		return nil, err
+	}
+	p := qr.Placements{ShortURL: address, Names: in.Body.Sources}
+	if p.Options, p.Format, err = in.Body.options(); err != nil {
+		return nil, qrProblem("body", err)
+	}
+	if len(in.Body.Logo) > 0 {
+		if p.Options.Logo, err = s.readLogo(ctx, in.Body.Logo); err != nil {
+			return nil, err
+		}
+	}
+	if err := p.Check(); err != nil {
+		return nil, qrProblem("body", err)
+	}
+	return &huma.StreamResponse{Body: func(ctx huma.Context) {
+		ctx.SetHeader("Content-Type", "application/zip")
+		ctx.SetHeader("Content-Disposition", `attachment; filename="placements.zip"`)
+		if err := p.WriteZIP(ctx.BodyWriter()); err != nil {
+			// Abort the response, so that the client sees that the archive is incomplete.
+			panic(http.ErrAbortHandler)
+		}
+	}}, nil
+}
+
+func (s *Service) decodeQR(ctx context.Context, in *decodeQRInput) (*decodeQROutput, error) {
+	done, err := s.TakePicture(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	results, err := qr.Decode(ctx, bytes.NewReader(in.RawBody), qr.Limits{})
+	if err != nil {
+		return nil, qrProblem("body", err)
+	}
+	d, err := s.LocalChecker(ctx)
+	if err != nil {
+		return nil, err
+	}
+	out := &decodeQROutput{}
+	for _, r := range results {
+		body := codeBody{Text: r.Text, Kind: r.Kind, Level: r.Level.String()}
+		for i, p := range r.Corners {
+			body.Corners[i] = [2]int{p.X, p.Y}
+		}
+		if r.Kind == qr.URL {
+			if to, err := link.ParseDestination(r.Address, d.DestinationPolicy()); err != nil {
+				body.Problem = err.Error()
+			} else {
+				body.URL = to.URL
+			}
+		}
+		out.Body.Codes = append(out.Body.Codes, body)
+	}
+	return out, nil
+}
+
+// qrProblem returns the problem for invalid options of a code, or for a bad picture.
+func qrProblem(where string, err error) error {
+	var option *qr.OptionError
+	switch {
+	case errors.As(err, &option):
+		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error(),
+			&huma.ErrorDetail{Location: where + "." + option.Option, Message: option.Reason})
+	case errors.Is(err, qr.ErrTooLarge):
+		return endpoint.Problem(http.StatusRequestEntityTooLarge, err.Error())
+	case errors.Is(err, qr.ErrNotPicture), errors.Is(err, qr.ErrNoCode):
+		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error(), &huma.ErrorDetail{Location: "body", Message: err.Error()})
+	}
+	return err
+}

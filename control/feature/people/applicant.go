@@ -1,0 +1,149 @@
+package people
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+)
+
+// applicantBody is somebody who waits for an owner's approval.
+type applicantBody struct {
+	ID        string    `json:"id"`
+	Provider  string    `json:"provider" doc:"Name of the provider at which they have signed in."`
+	Name      string    `json:"name" doc:"What they call themselves there; anybody can choose any name."`
+	Address   string    `json:"address,omitempty" doc:"Their e-mail address there."`
+	Confirmed bool      `json:"address_confirmed" doc:"Whether the provider confirms that the address is theirs."`
+	User      string    `json:"user,omitempty" doc:"Id of the user who has this address. If approved, they become that user, in place of any other account at the provider. Absent: they become a new user."`
+	UserName  string    `json:"user_name,omitempty" doc:"Name of that user."`
+	CreatedAt time.Time `json:"created_at" doc:"When they first signed in."`
+}
+
+type listApplicantsOutput struct {
+	Body struct {
+		Applicants []applicantBody `json:"applicants" doc:"The oldest first. Only the newest 100 are kept."`
+	}
+}
+
+type applicantInput struct {
+	endpoint.WriteInput
+	ID string `path:"id" maxLength:"64" doc:"The applicant's id."`
+}
+
+func (s *Service) registerApplicants(to *endpoint.Operations) {
+	list := endpoint.Operation("list-applicants", http.MethodGet, "/v1/applicants",
+		"List who has signed in at a provider and waits for approval", "providers")
+	endpoint.Register(to, list, endpoint.ListAll(s.Core, state.Applicants, showApplicant,
+		func(out *listApplicantsOutput) *[]applicantBody { return &out.Body.Applicants }))
+
+	approve := endpoint.Operation("approve-applicant", http.MethodPost, "/v1/applicants/{id}/approve",
+		"Let in somebody who waits for approval", "providers")
+	approve.Description = "A new user gets the roles that the provider's settings give to everybody, and can then sign in."
+	endpoint.Register(to, approve, s.approveApplicant)
+
+	remove := endpoint.Operation("delete-applicant", http.MethodDelete, "/v1/applicants/{id}",
+		"Take somebody off the list of those who wait", "providers")
+	remove.DefaultStatus = http.StatusNoContent
+	drop := endpoint.DeleteOne(s.Core, "DELETE /v1/applicants", func(name string, _ *feedpb.Revision) *statepb.Operation {
+		return &statepb.Operation{
+			Operation: &statepb.Operation_DeleteApplicant{DeleteApplicant: &statepb.DeleteApplicant{Name: name}},
+		}
+	})
+	endpoint.Register(to, remove, func(ctx context.Context, in *applicantInput) (*endpoint.ChangeResult, error) {
+		return drop(ctx, &endpoint.DeleteInput{NamePath: endpoint.NamePath{Name: in.ID}, WriteInput: in.WriteInput})
+	})
+}
+
+func showApplicant(view *catalog.View, a *state.Applicant) (applicantBody, error) {
+	return applicantBody{
+		ID: a.GetName(), Provider: a.GetProvider(), Name: a.GetPerson(),
+		Address: a.GetAddress(), Confirmed: a.GetAddressConfirmed(),
+		User: a.GetUser(), UserName: view.Actors[a.GetUser()], CreatedAt: endpoint.Time(a.GetCreatedAt()),
+	}, nil
+}
+
+func (s *Service) approveApplicant(ctx context.Context, in *applicantInput) (*endpoint.Output[userBody], error) {
+	var applicant *state.Applicant
+	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
+		applicant, err = state.GetApplicant(r, in.ID)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if applicant == nil {
+		return nil, endpoint.Problem(http.StatusNotFound, "there is no applicant "+in.ID+"; GET /v1/applicants lists who waits")
+	}
+	find := func() (u *state.User, err error) {
+		err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
+			u, err = approvedUser(r, applicant)
+			return err
+		})
+		return u, err
+	}
+	// Storing the user with the account ends the wait.
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/applicants/approve", in.ID)
+	return s.changeUser(ctx, request, find, nil, func(u *statepb.User) error {
+		account := applicant.GetAccount()
+		u.Identities = slices.DeleteFunc(u.GetIdentities(), sameProvider(account))
+		u.Identities = append(u.Identities, account)
+		return nil
+	})
+}
+
+// approvedUser returns the user that an applicant becomes, or has become.
+func approvedUser(r raftstore.Reader, a *state.Applicant) (*state.User, error) {
+	u, err := state.UserOf(r, a.GetAccount())
+	if err != nil || u != nil {
+		return u, err
+	}
+	if a.GetUser() != "" {
+		return state.GetUser(r, a.GetUser()) // Users are never deleted.
+	}
+	p, err := state.GetProvider(r, a.GetProvider())
+	if err != nil {
+		return nil, err
+	}
+	u, err = newProvidedUser(r, a.Applicant)
+	if err != nil {
+		return nil, err
+	}
+	if p != nil {
+		u.Roles, err = rolesOf(r, p, isEverybody, nil)
+	}
+	if err == nil && len(u.GetRoles()) == 0 {
+		err = endpoint.Problem(http.StatusConflict, "the provider's settings give no role to everybody; add this person as a user, by their e-mail address")
+	}
+	return u, err
+}
+
+// waitsError says that somebody is let in only if an owner approves.
+type waitsError struct {
+	applicant *statepb.Applicant
+	answer    error // for the person, once they are on the list
+}
+
+func (e *waitsError) Error() string { return e.answer.Error() }
+
+// noteApplicant puts somebody on the list of those who wait, and returns the answer for them.
+func (s *Service) noteApplicant(ctx context.Context, waits *waitsError) error {
+	c := endpoint.CallerOf(ctx).AsApplicant()
+	if err := s.LimitGuest(c); err != nil {
+		return err
+	}
+	waits.applicant.Name = state.ApplicantName(waits.applicant)
+	op := &statepb.Operation{
+		Operation: &statepb.Operation_PutApplicant{PutApplicant: &statepb.PutApplicant{Applicant: waits.applicant}},
+	}
+	if err := s.proposeSessions(endpoint.WithCaller(ctx, c), op); err != nil {
+		return err
+	}
+	return waits.answer
+}

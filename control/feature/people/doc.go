@@ -1,0 +1,3 @@
+// Package people is the API of users, their roles, spaces and invitations, of tokens and sessions, and of the ways to
+// sign in: passwords, passkeys and providers. What roles allow, and how a proof is checked, is in control/access.
+package people

@@ -1,0 +1,76 @@
+package people
+
+import (
+	"context"
+	"net/http"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+)
+
+// spaceBody is a space as the API returns it.
+type spaceBody struct {
+	Name  string `json:"name"`
+	Title string `json:"title" doc:"Display name."`
+	endpoint.Changed
+}
+
+type putSpaceInputBody struct {
+	Title string `json:"title,omitempty" maxLength:"200" doc:"Display name."`
+}
+
+type listSpacesOutput struct {
+	Body struct {
+		Spaces     []spaceBody `json:"spaces" doc:"Spaces that you belong to, or all if you can see all links, sorted by name."`
+		NextCursor string      `json:"next_cursor,omitempty" doc:"Cursor for the next page; absent on the last."`
+	}
+}
+
+func (s *Service) registerSpaces(to *endpoint.Operations) {
+	endpoint.Register(to, endpoint.Operation("list-spaces", http.MethodGet, "/v1/spaces", "List the spaces", "spaces"), s.listSpaces)
+	get := endpoint.GetOne(s.Core, "space", state.GetSpace, showSpace)
+	endpoint.Register(to, endpoint.Operation("get-space", http.MethodGet, "/v1/spaces/{name}", "Show a space", "spaces"), func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[spaceBody], error) {
+		if !endpoint.CallerOf(ctx).Grant().SeesSpace(in.Name) {
+			return nil, endpoint.Problem(http.StatusNotFound, "there is no space "+in.Name)
+		}
+		return get(ctx, in)
+	})
+	put := endpoint.Operation("put-space", http.MethodPut, "/v1/spaces/{name}", "Create or replace a space: a group of links with its own members", "spaces")
+	put.Description = "A link belongs to the space in its `space` field. Members are users with a role in the space, which you can give them with PATCH /v1/users/{id}."
+	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/spaces", s.putSpace, get))
+	remove := endpoint.Operation("delete-space", http.MethodDelete, "/v1/spaces/{name}", "Delete a space", "spaces")
+	remove.Description = "Its links are kept, but are no longer shared. Its name cannot be used again."
+	remove.DefaultStatus = http.StatusNoContent
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/spaces", func(name string, expected *feedpb.Revision) *statepb.Operation {
+		return &statepb.Operation{Operation: &statepb.Operation_DeleteSpace{DeleteSpace: &statepb.DeleteSpace{Name: name, Expected: expected}}}
+	}))
+}
+
+func showSpace(view *catalog.View, s *state.Space) (spaceBody, error) {
+	return spaceBody{s.GetName(), s.GetTitle(), endpoint.ChangedOf(view.Actors, s, s.Revision)}, nil
+}
+
+func (s *Service) listSpaces(ctx context.Context, in *endpoint.ObjectPage) (*listSpacesOutput, error) {
+	grant := endpoint.CallerOf(ctx).Grant()
+	return endpoint.ListPage(s.Core, func(r raftstore.Reader, after string, limit int) ([]state.Space, error) {
+		return state.SpacesFrom(r, after, limit, func(name string) bool { return grant.SeesSpace(name) })
+	}, showSpace, func(out *listSpacesOutput) (*[]spaceBody, *string) { return &out.Body.Spaces, &out.Body.NextCursor })(ctx, in)
+}
+
+func (s *Service) putSpace(ctx context.Context, in *endpoint.PutInput[putSpaceInputBody], expected *feedpb.Revision) (*statepb.Operation, error) {
+	if !endpoint.CallerOf(ctx).Grant().Manages("", in.Name) {
+		return nil, endpoint.Problem(http.StatusForbidden, "only owners with access to everything can create spaces; you can change the spaces that you own")
+	}
+	title, wrong := link.CleanText("title", in.Body.Title, link.MaxTitle)
+	if wrong != nil {
+		return nil, wrong
+	}
+	return &statepb.Operation{Operation: &statepb.Operation_PutSpace{PutSpace: &statepb.PutSpace{
+		Space: &statepb.Space{Name: in.Name, Title: title}, Expected: expected,
+	}}}, nil
+}

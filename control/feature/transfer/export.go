@@ -1,0 +1,107 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"suodi/control/access/auth"
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/links"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/link"
+	"suodi/raftstore"
+)
+
+type exportInput struct {
+	Format string `query:"format" default:"ndjson" doc:"File format: ndjson (which has every field), csv, or the format of another service."`
+	links.LinkFilter
+	Spreadsheet bool   `query:"spreadsheet" doc:"With csv, prepare the file for Excel: a byte order mark keeps non-ASCII text intact, and values like 007 do not become numbers. Such files can be imported again."`
+	Hashes      bool   `query:"passwords" doc:"With ndjson, include password hashes. Without them, links with a password are paused when they are imported. Requires the admin scope."`
+	Sort        string `query:"sort" enum:"clicks" doc:"clicks: links with the most clicks by people in the last 30 days first; default: in no particular order."`
+	Stale       string `query:"stale" enum:"ok" doc:"ok: accept this node's copy, which may be stale."`
+}
+
+func (s *Service) registerExports(to *endpoint.Operations) {
+	var names, kinds []string
+	for _, f := range exchange.Written() {
+		kind, _, _ := strings.Cut(f.ContentType(), ";")
+		names, kinds = append(names, string(f)), append(kinds, kind)
+	}
+	export := endpoint.Operation("export-links", http.MethodGet, "/v1/exports", "Download links", "links")
+	export.Description = "All links as of one revision, given in the Suodi-Revision header. Formats: " + strings.Join(names, ", ") +
+		". A response that ends without its last chunk is incomplete. Formats that cannot represent a password, a limit or a pause omit links that have one: the trailer Suodi-Omitted says how many links were omitted, and Suodi-Omitted-Link lists the first of them, each with the reason. Suodi-Omitted-Field lists each field that was dropped from the other links, with the number of links. Secret filter parameters are shown as ***."
+	export.Responses = endpoint.TextOf("The file.", kinds...)
+	endpoint.Register(to, export, s.export)
+}
+
+func (s *Service) export(ctx context.Context, in *exportInput) (*huma.StreamResponse, error) {
+	format := exchange.Format(in.Format)
+	if _, err := exchange.NewWriter(nil, format, nil); err != nil {
+		return nil, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
+	}
+	if in.Spreadsheet && format != exchange.CSV {
+		return nil, endpoint.InQuery(endpoint.FieldProblem(http.StatusUnprocessableEntity, "spreadsheet", "", "only works with format=csv; leave it out"))
+	}
+	if in.Hashes && !endpoint.CallerOf(ctx).Grant().Has(auth.Admin) {
+		return nil, endpoint.Problem(http.StatusForbidden, "passwords requires a token with the admin scope")
+	}
+	if in.Sort == links.SortByClicks && !endpoint.CallerOf(ctx).SeesClicks() {
+		return nil, endpoint.ErrNoClicks
+	}
+	query, err := s.links.QueryOf(ctx, in.LinkFilter)
+	if err != nil {
+		return nil, err
+	}
+	out := bulk.Export{Format: format, Query: query, Spreadsheet: in.Spreadsheet, PasswordHashes: in.Hashes, HideClicks: !endpoint.CallerOf(ctx).SeesClicks()}
+	// Errors must be returned before the response begins.
+	if err := s.ReadAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
+		view, err := s.Catalog.Read(r)
+		if err == nil && in.Sort == links.SortByClicks {
+			days := s.links.ListedClicks(view)
+			out.By = &[2]clicks.Day{days.From, days.To}
+		}
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	return &huma.StreamResponse{Body: func(answer huma.Context) {
+		omitted, err := s.bulk.Export(ctx, out, func(revision link.Revision) io.Writer {
+			answer.SetHeader("Content-Type", format.ContentType())
+			answer.SetHeader("Suodi-Revision", revision.String())
+			if !format.HoldsAll() { // curl --include prints trailers after the links
+				answer.SetHeader("Trailer", "Suodi-Omitted, Suodi-Omitted-Link, Suodi-Omitted-Field")
+			}
+			answer.SetHeader("Content-Disposition", fmt.Sprintf("attachment; filename=%q", "suodi-links."+format.Extension()))
+			return endpoint.SendHeader(answer)
+		})
+		if err != nil {
+			s.Log(ctx).Warn("cannot complete export", "error", err)
+			panic(http.ErrAbortHandler) // so that the client sees that it is incomplete
+		}
+		if !format.HoldsAll() {
+			setOmitted(answer, omitted)
+		}
+	}}, nil
+}
+
+// shownOmitted is how many omitted links the trailers of an export name.
+const shownOmitted = 20
+
+// setOmitted sets the trailers of an export.
+func setOmitted(answer huma.Context, omitted exchange.Omitted) {
+	answer.SetHeader("Suodi-Omitted", strconv.FormatUint(omitted.Count, 10))
+	for _, f := range omitted.Fields {
+		answer.AppendHeader("Suodi-Omitted-Field", f.Name+" "+strconv.FormatUint(f.Links, 10))
+	}
+	for _, left := range omitted.Links[:min(len(omitted.Links), shownOmitted)] {
+		answer.AppendHeader("Suodi-Omitted-Link", string(left.Link.Domain)+"/"+left.Link.Slug.Escaped()+" "+left.Reason)
+	}
+}

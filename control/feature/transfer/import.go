@@ -1,0 +1,214 @@
+package transfer
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/transfer/bulk"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/protocol/link"
+	"suodi/control/state/statepb"
+)
+
+const (
+	// maxStall is how long an import waits for its file in total, beyond the time that the
+	// file takes at minImportRate, in bytes a second. So clients that send a byte now and then
+	// cannot keep others from importing.
+	maxStall      = time.Minute
+	minImportRate = 1 << 10
+	// MaxDrain is how much of a refused body is read, in bytes: many clients read the
+	// response only once they have sent everything.
+	MaxDrain = 64 << 20
+)
+
+type importInput struct {
+	ID         string   `query:"id" pattern:"^[a-z0-9-]{8,64}$" patternDescription:"8 to 64 lower-case letters, digits and hyphens" doc:"Id of the import, for following its progress and resuming it; generated if left out."`
+	Format     string   `query:"format" doc:"Format of the file; default: detected."`
+	Name       string   `query:"name" maxLength:"200" doc:"Name of the file, for display and to detect its format."`
+	Domain     []string `query:"domain,explode" doc:"Domain for all links; or OLD=NEW, to create the links of one domain on another. Default: the domain in the row, if any, otherwise the default domain."`
+	Map        []string `query:"map,explode" doc:"Field that a column contains, as COLUMN=FIELD; use - as the field to ignore the column."`
+	Columns    bool     `query:"columns" doc:"With dry_run: if it is not clear what the columns contain, return them with the status failed instead of an error."`
+	Delimiter  string   `query:"delimiter" maxLength:"3" doc:"Column separator: one character, or tab."`
+	Encoding   string   `query:"encoding" maxLength:"20" doc:"Encoding of a text file that is not UTF-8, such as GB18030, Big5, Shift_JIS or Windows-1252; default: detected."`
+	Site       string   `query:"site" maxLength:"300" doc:"Site for destinations without a scheme and a host, such as https://www.example.com; if left out, such destinations are rejected."`
+	OnConflict string   `query:"on_conflict" enum:"fail,skip,update" default:"fail" doc:"What to do if a row's link already exists and differs: fail the row, skip it, or update the link. Fields without a column in the file are not updated."`
+	Template   string   `query:"template" doc:"Name of a link template, which supplies the fields that are missing or empty in a row."`
+	Tag        []string `query:"tag,explode" maxItems:"20" doc:"Tag that new links get in addition to those in their rows."`
+	DryRun     bool     `query:"dry_run" doc:"Report what would change, without changing anything."`
+	Compare    string   `query:"compare" maxLength:"300" doc:"With dry_run: the service that the links come from, such as https://bit.ly. Each link is requested from that service and from an edge, and the destinations are compared. This takes a tenth of a second per link, and edges do not count the clicks. The first links in the file must exist on that service. If the destinations match, the row counts as unchanged; if they differ, as failed, with both responses; and if the link does not exist here, as skipped."`
+	Hash       string   `query:"hash" pattern:"^[0-9a-f]{64}$" patternDescription:"SHA-256 in hexadecimal" doc:"SHA-256 of the file: an import that stopped can be resumed with the same id, hash and parameters."`
+
+	body   *uploadedFile
+	length int64
+}
+
+// Resolve implements huma.Resolver to read the body as a stream, which a field cannot.
+func (in *importInput) Resolve(ctx huma.Context) []error {
+	r, w := humago.Unwrap(ctx)
+	in.body = &uploadedFile{from: r.Body, control: http.NewResponseController(w), stall: maxStall}
+	in.length = max(0, r.ContentLength)
+	return nil
+}
+
+// uploadedFile is the body of a request. Reads fail when the client sends it too slowly.
+type uploadedFile struct {
+	from    io.Reader
+	control *http.ResponseController
+	stall   time.Duration // that is left: see maxStall
+	stopped atomic.Bool
+	ended   atomic.Bool // read to its end
+}
+
+// Stop implements bulk.File.
+func (f *uploadedFile) Stop() {
+	f.stopped.Store(true)
+	if f.ended.Load() {
+		return // a deadline would now make the server treat the client as disconnected, in later requests as well
+	}
+	_ = f.control.SetReadDeadline(time.Unix(1, 0)) // for errors, see Read
+}
+
+func (f *uploadedFile) Read(p []byte) (int, error) {
+	began := time.Now()
+	// Only bodies that are not read from a connection have no deadlines; those cannot stall.
+	_ = f.control.SetReadDeadline(began.Add(f.stall))
+	if f.stopped.Load() {
+		return 0, context.Canceled
+	}
+	n, err := f.from.Read(p)
+	earned := time.Duration(n) * time.Second / minImportRate
+	f.stall = min(maxStall, f.stall-time.Since(began)+earned)
+	if errors.Is(err, io.EOF) {
+		f.ended.Store(true)
+		// With a deadline, the server would wait for more of the body before it responds.
+		_ = f.control.SetReadDeadline(time.Time{})
+	}
+	return n, err
+}
+
+func (s *Service) registerImports(to *endpoint.Operations) {
+	create := endpoint.Operation("import-links", http.MethodPost, "/v1/imports", "Import links from a file", "links")
+	create.Description = "The body is the file, in one of these formats: " + strings.Join(formatNames(), ", ") +
+		". It can be any size, because rows are imported while it is uploaded. The response is sent when all rows have been imported; meanwhile GET /v1/imports/{id}/events shows the progress, and DELETE cancels it. " +
+		"If some rows fail, the others are still imported. To resume an import that stopped, repeat the request: rows already imported are skipped, and each is counted once. " +
+		"Importing a file again changes nothing with on_conflict=skip or update, or if the rows match their links."
+	create.RequestBody = &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{
+		"application/x-ndjson":     {Schema: &huma.Schema{Type: "string"}},
+		"text/csv":                 {Schema: &huma.Schema{Type: "string"}},
+		"application/octet-stream": {Schema: &huma.Schema{Type: "string", Format: "binary"}},
+	}}
+	create.MaxBodyBytes = 0 // it reads the file itself, as a stream
+	endpoint.Register(to, create, s.importFile)
+	s.registerImportViews(to)
+}
+
+func formatNames() (names []string) {
+	for _, f := range exchange.Formats() {
+		names = append(names, string(f))
+	}
+	return names
+}
+
+// conflicts are the values of on_conflict.
+var conflicts = map[string]statepb.Conflict{
+	"skip": statepb.Conflict_CONFLICT_SKIP, "update": statepb.Conflict_CONFLICT_UPDATE, // fail is the zero value
+}
+
+func (s *Service) importFile(ctx context.Context, in *importInput) (*importOutput, error) {
+	job, err := s.runImport(ctx, in)
+	if err != nil {
+		_, _ = io.CopyN(io.Discard, in.body, MaxDrain) // best effort
+		if unclear := (*exchange.ColumnsError)(nil); in.Columns && in.DryRun && errors.As(err, &unclear) {
+			return &importOutput{Body: importJob{ID: in.ID, Status: "failed", DryRun: true, Reason: endpoint.ToReader(ctx, err.Error()), Columns: unclear.Columns}}, nil
+		}
+		return nil, err
+	}
+	return s.answerImport(ctx, job)
+}
+
+func (s *Service) runImport(ctx context.Context, in *importInput) (*bulk.Job, error) {
+	options, err := in.options()
+	if err != nil {
+		return nil, err
+	}
+	checker, err := s.LatestChecker(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if in.ID == "" {
+		in.ID = strings.ToLower(rand.Text())
+	}
+	task := bulk.Import{
+		ID: in.ID, Actor: endpoint.Actor(ctx), Links: checker, File: in.body, Size: uint64(in.length), Hash: in.Hash, Options: options,
+		Parameters: in.parameters(), Conflict: conflicts[in.OnConflict], DryRun: in.DryRun, Tags: in.Tag,
+	}
+	if in.Compare != "" {
+		var done func()
+		if task.Compare, done, err = s.comparison(ctx, in, checker.View); err != nil {
+			return nil, err
+		}
+		defer done()
+	}
+	if in.Template != "" {
+		if task.Template, err = s.links.TemplateOf(ctx, in.Template); err != nil {
+			return nil, err
+		}
+		task.Parameters = append(task.Parameters, []string{in.Template})
+	}
+	return s.bulk.Import(ctx, task)
+}
+
+// parameters are those that must be the same when an import is resumed.
+func (in *importInput) parameters() [][]string {
+	all := [][]string{{in.OnConflict, in.Delimiter}, in.Domain, in.Map}
+	if in.Encoding != "" || in.Site != "" {
+		all[0] = append(all[0], in.Encoding, in.Site)
+	}
+	if len(in.Tag) > 0 {
+		all = append(all, in.Tag)
+	}
+	return all
+}
+
+// options returns how to read the file.
+func (in *importInput) options() (exchange.Options, error) {
+	o, err := exchange.Arguments{
+		Format: in.Format, Name: in.Name, Map: in.Map, Domain: in.Domain, Delimiter: in.Delimiter, Encoding: in.Encoding, Site: in.Site,
+	}.Options()
+	var field *link.FieldError
+	if err != nil && !errors.As(err, &field) {
+		return o, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
+	}
+	return o, err
+}
+
+// jobStatuses are the statuses for errors of imports and edits.
+var jobStatuses = map[bulk.Kind]int{
+	bulk.Invalid:  http.StatusUnprocessableEntity,
+	bulk.Conflict: http.StatusConflict,
+	bulk.Busy:     http.StatusTooManyRequests,
+	bulk.Stalled:  http.StatusRequestTimeout,
+}
+
+// transferProblem returns the problem for an error of a job or of a file's columns.
+func transferProblem(err error) *huma.ErrorModel {
+	var job *bulk.Error
+	var columns *exchange.ColumnsError
+	switch {
+	case errors.As(err, &job):
+		return endpoint.Problem(jobStatuses[job.Kind], err.Error())
+	case errors.As(err, &columns):
+		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
+	}
+	return nil
+}
