@@ -43,7 +43,10 @@ func showExample(token string) *exampleOutput {
 }
 
 func (s *service) registerExamples(to *endpoint.Operations) {
-	begin := endpoint.Operation("begin-example", http.MethodPost, examplePath, "Start a demo in this browser: a tea shop with links, groups and visits", "sessions")
+	begin := endpoint.Operation(
+		"begin-example", "POST "+examplePath, "sessions",
+		"Start a demo in this browser: a tea shop with links, groups and visits",
+	)
 	begin.DefaultStatus = http.StatusNoContent
 	begin.Description = "The example is a separate installation on this node, and ends after two hours. Until then, it answers the browser's other requests, and its responses have the header " + exampleHeader + "."
 	endpoint.Register(to, begin, func(ctx context.Context, in *beginExampleInput) (*exampleOutput, error) {
@@ -56,7 +59,10 @@ func (s *service) registerExamples(to *endpoint.Operations) {
 		token, err := s.example.Open(ctx, endpoint.CallerOf(ctx).ReadsChinese(), in.TimeZone)
 		return showExample(token), err
 	})
-	end := endpoint.Operation("end-example", http.MethodDelete, examplePath, "Delete the example", "sessions")
+	end := endpoint.Operation(
+		"end-example", "DELETE "+examplePath, "sessions",
+		"Delete the example",
+	)
 	end.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, end, func(context.Context, *struct{}) (out *exampleOutput, err error) {
 		if s.example != nil {

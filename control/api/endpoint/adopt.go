@@ -68,7 +68,10 @@ func CheckMandates[T any, M mandated[T]](mandates *state.Mandates, objects []T) 
 
 // AdoptOperation returns the operation that adopts an object of a kind, such as "campaign".
 func AdoptOperation(kind, summary string) huma.Operation {
-	op := Operation("adopt-"+kind, http.MethodPost, "/v1/"+kind+"s/{name}/adopt", summary, kind+"s")
+	op := Operation(
+		"adopt-"+kind, "POST /v1/"+kind+"s/{name}/adopt", kind+"s",
+		summary,
+	)
 	op.Description = "It acts only while whoever created it and whoever last changed it still have the rights for that, with the tokens that they used. You take the place of both."
 	return op
 }

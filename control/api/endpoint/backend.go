@@ -158,3 +158,22 @@ func IsValid(r raftstore.Reader, hash []byte) (bool, error) {
 	by, err := state.HolderOf(r, token, time.Now().UnixNano())
 	return by != nil, err
 }
+
+// Latest returns what a function finds in the latest state.
+func Latest[T any](ctx context.Context, core *Core, find func(raftstore.Reader) (T, error)) (T, error) {
+	return findWith(ctx, core.Backend.ReadLatest, find)
+}
+
+// Local returns what a function finds in this node's state, which may lag behind.
+func Local[T any](ctx context.Context, core *Core, find func(raftstore.Reader) (T, error)) (T, error) {
+	return findWith(ctx, core.Backend.ReadLocal, find)
+}
+
+func findWith[T any](ctx context.Context, read ReadFunc, find func(raftstore.Reader) (T, error)) (T, error) {
+	var found T
+	err := read(ctx, func(r raftstore.Reader) (err error) {
+		found, err = find(r)
+		return err
+	})
+	return found, err
+}

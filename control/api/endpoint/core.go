@@ -11,7 +11,6 @@ import (
 	"suodi/control/state/catalog"
 	"suodi/control/state/search"
 
-	"suodi/control/state"
 	"suodi/raftstore"
 )
 
@@ -60,12 +59,4 @@ func (s *Core) Log(ctx context.Context) *slog.Logger {
 		return s.Logger.With("request", id)
 	}
 	return s.Logger
-}
-
-func (s *Core) ReadPlatforms(ctx context.Context) (platforms []state.Platform, err error) {
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		platforms, err = state.Platforms(r)
-		return err
-	})
-	return platforms, err
 }

@@ -3,31 +3,43 @@ package endpoint
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/sse"
 )
 
-const MaxBody = 1 << 20 // bytes, for operations that set no other limit
+const (
+	// MaxBody is the size of a body, in bytes, for operations that set no other limit.
+	MaxBody = 1 << 20
+	// BodyTimeout is how long a client may take to send a body, for operations that set no other limit.
+	BodyTimeout = 30 * time.Second
+)
 
-const BodyTimeout = 30 * time.Second
+// Keys of an operation's Metadata.
+const (
+	// HasRows marks an operation whose body is a batch: see SplitBatch.
+	HasRows = "rows"
+	// TooLargeDetail is what an operation says about a body that is too large, instead of naming MaxBodyBytes.
+	TooLargeDetail = "too large"
+)
 
-// Operation returns an operation of the API with its defaults.
-func Operation(id, method, path, summary, tag string) huma.Operation {
+// Operation returns an operation of the API with its defaults. Everything else finds it by its id, such as
+// "list-links". The route is a method and a path, such as "GET /v1/links"; the tag is its chapter in the documentation.
+func Operation(id, route, tag, summary string) huma.Operation {
+	method, path, _ := strings.Cut(route, " ")
 	return huma.Operation{
-		OperationID: id, Method: method, Path: path, Summary: summary, Tags: []string{tag},
-		MaxBodyBytes: MaxBody, BodyReadTimeout: BodyTimeout,
+		OperationID:                  id,
+		Method:                       method,
+		Path:                         path,
+		Summary:                      summary,
+		Tags:                         []string{tag},
+		MaxBodyBytes:                 MaxBody,
+		BodyReadTimeout:              BodyTimeout,
 		RejectUnknownQueryParameters: true,
 	}
 }
-
-// HasRows marks an operation whose body is a batch: see SplitBatch.
-const HasRows = "rows"
-
-// TooLargeDetail is what an operation says about a body that is too large, instead of naming
-// MaxBodyBytes.
-const TooLargeDetail = "too large"
 
 // Operations collects the operations of one API.
 type Operations struct {

@@ -51,7 +51,10 @@ type listCampaignsOutput struct {
 }
 
 func (s *Service) registerCampaigns(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-campaigns", http.MethodGet, "/v1/campaigns", "List the campaigns", "campaigns"), s.listCampaigns)
+	endpoint.Register(to, endpoint.Operation(
+		"list-campaigns", "GET /v1/campaigns", "campaigns",
+		"List the campaigns",
+	), s.listCampaigns)
 	get := func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[campaignBody], error) {
 		find := func(r raftstore.Reader, name string) (*endpoint.MandateStatus[state.Campaign], error) {
 			c, err := state.GetCampaign(r, name)
@@ -62,13 +65,25 @@ func (s *Service) registerCampaigns(to *endpoint.Operations) {
 		}
 		return endpoint.GetOne(s.Core, "campaign", find, showCampaign)(ctx, in)
 	}
-	endpoint.Register(to, endpoint.Operation("get-campaign", http.MethodGet, "/v1/campaigns/{name}", "Show a campaign", "campaigns"), get)
-	put := endpoint.Operation("put-campaign", http.MethodPut, "/v1/campaigns/{name}", "Create a campaign, or replace the one with this name", "campaigns")
+	endpoint.Register(to, endpoint.Operation(
+		"get-campaign", "GET /v1/campaigns/{name}", "campaigns",
+		"Show a campaign",
+	), get)
+	put := endpoint.Operation(
+		"put-campaign", "PUT /v1/campaigns/{name}", "campaigns",
+		"Create a campaign, or replace the one with this name",
+	)
 	put.Description = "A campaign is a saved selection of links, with a period and a goal to measure its figures against."
 	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/campaigns", s.PutCampaign, get))
-	endpoint.Register(to, endpoint.Operation("update-campaign", http.MethodPatch, "/v1/campaigns/{name}", "Change some fields of a campaign", "campaigns"),
+	endpoint.Register(to, endpoint.Operation(
+		"update-campaign", "PATCH /v1/campaigns/{name}", "campaigns",
+		"Change some fields of a campaign",
+	),
 		endpoint.PatchOne(s.Core, "PATCH /v1/campaigns", s.PutCampaign, get, func(c *campaignBody) CampaignFields { return c.CampaignFields }))
-	remove := endpoint.Operation("delete-campaign", http.MethodDelete, "/v1/campaigns/{name}", "Delete a campaign; its links and their figures are kept", "campaigns")
+	remove := endpoint.Operation(
+		"delete-campaign", "DELETE /v1/campaigns/{name}", "campaigns",
+		"Delete a campaign; its links and their figures are kept",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	drop := endpoint.DeleteOne(s.Core, "DELETE /v1/campaigns", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteCampaign{DeleteCampaign: &statepb.DeleteCampaign{Name: name, Expected: expected}}}
@@ -79,7 +94,10 @@ func (s *Service) registerCampaigns(to *endpoint.Operations) {
 		}
 		return drop(ctx, in)
 	})
-	send := endpoint.Operation("send-campaign-report", http.MethodPost, "/v1/campaigns/{name}/report", "Send a campaign's report now to the webhooks that receive it every Monday", "campaigns")
+	send := endpoint.Operation(
+		"send-campaign-report", "POST /v1/campaigns/{name}/report", "campaigns",
+		"Send a campaign's report now to the webhooks that receive it every Monday",
+	)
 	send.DefaultStatus = http.StatusAccepted
 	endpoint.Register(to, send, s.sendReport)
 	endpoint.Register(to, endpoint.AdoptOperation("campaign", "Adopt a campaign, so that its reports, alarms and shared pages go on with your rights"), endpoint.AdoptOne(s.Core, s.adoptCampaign, get))

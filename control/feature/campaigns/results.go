@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -35,7 +34,10 @@ type resultsInput struct{ stats.ClickFilter }
 type resultsOutput struct{ Body *campaign.Results }
 
 func (s *Service) registerResults(to *endpoint.Operations) {
-	op := endpoint.Operation("get-results", http.MethodGet, "/v1/results", "Show the results of a campaign, a link or all links together", "clicks")
+	op := endpoint.Operation(
+		"get-results", "GET /v1/results", "clicks",
+		"Show the results of a campaign, a link or all links together",
+	)
 	op.Description = "Includes whether the goal was reached, where visitors came from, who they were, when they came, and what to do next."
 	endpoint.Register(to, op, func(ctx context.Context, in *resultsInput) (*resultsOutput, error) {
 		out, err := s.resultsOf(ctx, endpoint.ViewerOf(ctx), in.ClickFilter)

@@ -117,12 +117,21 @@ func (p *sharedPages) page(name string) *sharedPage {
 }
 
 func (s *Service) registerShares(to *endpoint.Operations) {
-	create := endpoint.Operation("create-share", http.MethodPost, "/v1/shares", "Share results with people who do not sign in", "shares")
+	create := endpoint.Operation(
+		"create-share", "POST /v1/shares", "shares",
+		"Share results with people who do not sign in",
+	)
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createShare)
-	endpoint.Register(to, endpoint.Operation("list-shares", http.MethodGet, "/v1/shares", "List the shared results", "shares"), s.listShares)
+	endpoint.Register(to, endpoint.Operation(
+		"list-shares", "GET /v1/shares", "shares",
+		"List the shared results",
+	), s.listShares)
 	endpoint.Register(to, endpoint.AdoptOperation("share", "Adopt a shared page, so that it opens with your rights"), endpoint.AdoptOne(s.Core, s.adoptShare, s.getShare))
-	remove := endpoint.Operation("delete-share", http.MethodDelete, "/v1/shares/{name}", "Stop sharing results", "shares")
+	remove := endpoint.Operation(
+		"delete-share", "DELETE /v1/shares/{name}", "shares",
+		"Stop sharing results",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	drop := endpoint.DeleteOne(s.Core, "DELETE /v1/shares", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteShare{DeleteShare: &statepb.DeleteShare{Name: name, Expected: expected}}}
@@ -137,7 +146,10 @@ func (s *Service) registerShares(to *endpoint.Operations) {
 		}
 		return drop(ctx, in)
 	})
-	read := endpoint.Operation("read-share", http.MethodPost, "/v1/shares/read", "Read shared results, with the key from the page's address", "shares")
+	read := endpoint.Operation(
+		"read-share", "POST /v1/shares/read", "shares",
+		"Read shared results, with the key from the page's address",
+	)
 	if to.Framework != nil {
 		schema := to.Framework.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[sharedResults](), true, "")
 		read.Responses = endpoint.ContentOf("OK", *schema, []string{"application/json"})

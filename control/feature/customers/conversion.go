@@ -49,7 +49,10 @@ type conversionOutput struct {
 }
 
 func (s *Service) registerConversions(to *endpoint.Operations) {
-	create := endpoint.Operation("create-conversion", http.MethodPost, "/v1/conversions", "Report an order, a sign-up or another conversion", "conversions")
+	create := endpoint.Operation(
+		"create-conversion", "POST /v1/conversions", "conversions",
+		"Report an order, a sign-up or another conversion",
+	)
 	create.DefaultStatus = http.StatusCreated
 	create.Description = "Responds with 201, or with 200 if the order had already been reported."
 	endpoint.Register(to, create, s.createConversion)

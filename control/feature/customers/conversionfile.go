@@ -61,7 +61,10 @@ func (out *importConversionsOutput) refuse(line int, why string) {
 }
 
 func (s *Service) registerConversionFiles(to *endpoint.Operations) {
-	file := endpoint.Operation("import-conversions", http.MethodPost, "/v1/conversions/file", "Report orders from a CSV file", "conversions")
+	file := endpoint.Operation(
+		"import-conversions", "POST /v1/conversions/file", "conversions",
+		"Report orders from a CSV file",
+	)
 	file.Description = "The first line names the columns, which are the fields of POST /v1/conversions. Sending the file again changes nothing, as each order counts once."
 	file.MaxBodyBytes = maxSaleFile
 	endpoint.Register(to, file, s.importConversions)

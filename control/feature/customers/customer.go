@@ -115,18 +115,39 @@ type customerKeyOutput struct {
 }
 
 func (s *Service) registerCustomers(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("get-tiers", http.MethodGet, "/v1/customers/tiers", "Show how many customers are in each tier", "customers"), s.getTiers)
-	endpoint.Register(to, endpoint.Operation("list-customers", http.MethodGet, "/v1/customers", "List the customers in a tier", "customers"), s.listCustomers)
-	endpoint.Register(to, endpoint.Operation("create-customer-links", http.MethodPost, "/v1/customers/links", "Create links that identify the customer who opens them", "customers"), s.createCustomerLinks)
-	limits := endpoint.Operation("put-tier-limits", http.MethodPut, "/v1/customers/limits", "Change how customers are sorted into tiers", "customers")
-	forget := endpoint.Operation("forget-customers", http.MethodPost, "/v1/customers/forget", "Forget customers", "customers")
+	endpoint.Register(to, endpoint.Operation(
+		"get-tiers", "GET /v1/customers/tiers", "customers",
+		"Show how many customers are in each tier",
+	), s.getTiers)
+	endpoint.Register(to, endpoint.Operation(
+		"list-customers", "GET /v1/customers", "customers",
+		"List the customers in a tier",
+	), s.listCustomers)
+	endpoint.Register(to, endpoint.Operation(
+		"create-customer-links", "POST /v1/customers/links", "customers",
+		"Create links that identify the customer who opens them",
+	), s.createCustomerLinks)
+	limits := endpoint.Operation(
+		"put-tier-limits", "PUT /v1/customers/limits", "customers",
+		"Change how customers are sorted into tiers",
+	)
+	forget := endpoint.Operation(
+		"forget-customers", "POST /v1/customers/forget", "customers",
+		"Forget customers",
+	)
 	forget.Description = "Their ids and visits are deleted. Their orders stay in the figures, but can no longer be traced to them."
-	merge := endpoint.Operation("merge-customers", http.MethodPost, "/v1/customers/merge", "Record that several ids belong to the same person", "customers")
+	merge := endpoint.Operation(
+		"merge-customers", "POST /v1/customers/merge", "customers",
+		"Record that several ids belong to the same person",
+	)
 	limits.DefaultStatus, forget.DefaultStatus, merge.DefaultStatus = http.StatusNoContent, http.StatusNoContent, http.StatusNoContent
 	endpoint.Register(to, limits, s.putTierLimits)
 	endpoint.Register(to, forget, s.changeCustomers(statepb.ChangeCustomers_CHANGE_FORGET))
 	endpoint.Register(to, merge, s.changeCustomers(statepb.ChangeCustomers_CHANGE_MERGE))
-	key := endpoint.Operation("get-customer-key", http.MethodGet, "/v1/customers/key", "Show the key that turns phone numbers into ids", "customers")
+	key := endpoint.Operation(
+		"get-customer-key", "GET /v1/customers/key", "customers",
+		"Show the key that turns phone numbers into ids",
+	)
 	key.Description = "Never send phone numbers. Instead, use the HMAC-SHA-256 of the number with this key, in hexadecimal, as the customer's id. Write the number like +8613800138000. Each domain has its own key, except that domains registered before cluster version 8 share one."
 	endpoint.Register(to, key, s.getCustomerKey)
 }

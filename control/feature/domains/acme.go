@@ -126,6 +126,12 @@ func isCertificates(text string) bool {
 }
 
 func (s *Service) registerACME(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("get-acme", http.MethodGet, "/v1/acme", "Show the ACME account", "certificates"), s.getAcme)
-	endpoint.Register(to, endpoint.Operation("put-acme", http.MethodPut, "/v1/acme", "Configure the ACME account", "certificates"), s.putAcme)
+	endpoint.Register(to, endpoint.Operation(
+		"get-acme", "GET /v1/acme", "certificates",
+		"Show the ACME account",
+	), s.getAcme)
+	endpoint.Register(to, endpoint.Operation(
+		"put-acme", "PUT /v1/acme", "certificates",
+		"Configure the ACME account",
+	), s.putAcme)
 }

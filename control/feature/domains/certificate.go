@@ -138,13 +138,28 @@ type renewCertificateInput struct {
 }
 
 func (s *Service) registerCertificates(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-certificates", http.MethodGet, "/v1/certificates", "List the managed certificates", "certificates"), s.listCertificates)
-	endpoint.Register(to, endpoint.Operation("get-certificate", http.MethodGet, "/v1/certificates/{name}", "Show a managed certificate, and any problem with it", "certificates"), s.getCertificate)
-	endpoint.Register(to, endpoint.Operation("put-certificate", http.MethodPut, "/v1/certificates/{name}", "Order a certificate, and renew it automatically", "certificates"), s.putCertificate)
-	remove := endpoint.Operation("delete-certificate", http.MethodDelete, "/v1/certificates/{name}", "Delete a managed certificate", "certificates")
+	endpoint.Register(to, endpoint.Operation(
+		"list-certificates", "GET /v1/certificates", "certificates",
+		"List the managed certificates",
+	), s.listCertificates)
+	endpoint.Register(to, endpoint.Operation(
+		"get-certificate", "GET /v1/certificates/{name}", "certificates",
+		"Show a managed certificate, and any problem with it",
+	), s.getCertificate)
+	endpoint.Register(to, endpoint.Operation(
+		"put-certificate", "PUT /v1/certificates/{name}", "certificates",
+		"Order a certificate, and renew it automatically",
+	), s.putCertificate)
+	remove := endpoint.Operation(
+		"delete-certificate", "DELETE /v1/certificates/{name}", "certificates",
+		"Delete a managed certificate",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteCertificate)
-	renew := endpoint.Operation("renew-certificate", http.MethodPost, "/v1/certificates/{name}/renew", "Retry a certificate order now", "certificates")
+	renew := endpoint.Operation(
+		"renew-certificate", "POST /v1/certificates/{name}/renew", "certificates",
+		"Retry a certificate order now",
+	)
 	renew.DefaultStatus = http.StatusAccepted
 	endpoint.Register(to, renew, s.renewCertificate)
 }

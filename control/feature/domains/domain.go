@@ -80,7 +80,10 @@ type listDomainsOutput struct {
 }
 
 func (s *Service) registerDomains(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-domains", http.MethodGet, "/v1/domains", "List the domains", "domains"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-domains", "GET /v1/domains", "domains",
+		"List the domains",
+	),
 		func(ctx context.Context, _ *struct{}) (*listDomainsOutput, error) {
 			d, err := s.LatestChecker(ctx)
 			if err != nil {
@@ -96,12 +99,21 @@ func (s *Service) registerDomains(to *endpoint.Operations) {
 			}
 			return out, nil
 		})
-	endpoint.Register(to, endpoint.Operation("get-domain", http.MethodGet, "/v1/domains/{domain}", "Show a domain", "domains"), s.getDomain)
-	endpoint.Register(to, endpoint.Operation("put-domain", http.MethodPut, "/v1/domains/{domain}", "Register a domain, or replace all its settings", "domains"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-domain", "GET /v1/domains/{domain}", "domains",
+		"Show a domain",
+	), s.getDomain)
+	endpoint.Register(to, endpoint.Operation(
+		"put-domain", "PUT /v1/domains/{domain}", "domains",
+		"Register a domain, or replace all its settings",
+	),
 		func(ctx context.Context, in *putDomainInput) (*domainOutput, error) {
 			return s.putDomain(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/domains", string(canonical(in.Domain)), in.IfMatch, string(in.RawBody)), in)
 		})
-	endpoint.Register(to, endpoint.Operation("update-domain", http.MethodPatch, "/v1/domains/{domain}", "Change some settings of a domain", "domains"), s.patchDomain)
+	endpoint.Register(to, endpoint.Operation(
+		"update-domain", "PATCH /v1/domains/{domain}", "domains",
+		"Change some settings of a domain",
+	), s.patchDomain)
 }
 
 // DomainPath names one domain.

@@ -2,7 +2,6 @@ package domains
 
 import (
 	"context"
-	"net/http"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/domains/domaincheck"
@@ -25,7 +24,10 @@ type checkDomainOutput struct {
 }
 
 func (s *Service) registerDomainChecks(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("check-domain", http.MethodGet, "/v1/domains/{domain}/check", "Check a domain's DNS, certificate and pages", "domains"), s.checkDomain)
+	endpoint.Register(to, endpoint.Operation(
+		"check-domain", "GET /v1/domains/{domain}/check", "domains",
+		"Check a domain's DNS, certificate and pages",
+	), s.checkDomain)
 }
 
 func (s *Service) checkDomain(ctx context.Context, in *DomainPath) (*checkDomainOutput, error) {

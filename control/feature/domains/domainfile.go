@@ -106,16 +106,28 @@ type getFileOutput struct {
 }
 
 func (s *Service) registerDomainFiles(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-domain-files", http.MethodGet, "/v1/domains/{domain}/files", "List the files that a domain serves", "domains"), s.listFiles)
-	get := endpoint.Operation("get-domain-file", http.MethodGet, "/v1/domains/{domain}/files/{path}", "Read one of a domain's files", "domains")
+	endpoint.Register(to, endpoint.Operation(
+		"list-domain-files", "GET /v1/domains/{domain}/files", "domains",
+		"List the files that a domain serves",
+	), s.listFiles)
+	get := endpoint.Operation(
+		"get-domain-file", "GET /v1/domains/{domain}/files/{path}", "domains",
+		"Read one of a domain's files",
+	)
 	get.Responses = endpoint.FileOf("The file, with the content type that the domain serves it with.", "application/json", "text/plain")
 	get.Responses["200"].Content["application/json"].Schema = &huma.Schema{} // any
 	endpoint.Register(to, get, s.getFile)
-	put := endpoint.Operation("put-domain-file", http.MethodPut, "/v1/domains/{domain}/files/{path}", "Upload an app association or a verification file to a domain", "domains")
+	put := endpoint.Operation(
+		"put-domain-file", "PUT /v1/domains/{domain}/files/{path}", "domains",
+		"Upload an app association or a verification file to a domain",
+	)
 	put.MaxBodyBytes = maxAssociation + 1
 	put.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, put, s.putFile)
-	remove := endpoint.Operation("delete-domain-file", http.MethodDelete, "/v1/domains/{domain}/files/{path}", "Delete one of a domain's files", "domains")
+	remove := endpoint.Operation(
+		"delete-domain-file", "DELETE /v1/domains/{domain}/files/{path}", "domains",
+		"Delete one of a domain's files",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteFile)
 }

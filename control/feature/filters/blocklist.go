@@ -95,19 +95,34 @@ type checkBlockedOutput struct {
 }
 
 func (s *Service) registerBlocklists(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-blocklists", http.MethodGet, "/v1/blocklists", "List the block lists", "blocklists"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-blocklists", "GET /v1/blocklists", "blocklists",
+		"List the block lists",
+	),
 		endpoint.ListAll(s.Core, state.Blocklists, showBlocklist, func(out *listBlocklistsOutput) *[]BlocklistBody { return &out.Body.Lists }))
-	endpoint.Register(to, endpoint.Operation("get-blocklist", http.MethodGet, "/v1/blocklists/{name}", "Show a block list", "blocklists"), s.getBlocklist)
-	put := endpoint.Operation("put-blocklist", http.MethodPut, "/v1/blocklists/{name}", "Replace a block list with a text file that has one host, URL or hash per line", "blocklists")
+	endpoint.Register(to, endpoint.Operation(
+		"get-blocklist", "GET /v1/blocklists/{name}", "blocklists",
+		"Show a block list",
+	), s.getBlocklist)
+	put := endpoint.Operation(
+		"put-blocklist", "PUT /v1/blocklists/{name}", "blocklists",
+		"Replace a block list with a text file that has one host, URL or hash per line",
+	)
 	put.MaxBodyBytes, put.BodyReadTimeout = safety.MaxText+1, blocklistTimeout
 	endpoint.Register(to, put, s.putBlocklist)
 	s.registerBlocklistEdits(to)
-	remove := endpoint.Operation("delete-blocklist", http.MethodDelete, "/v1/blocklists/{name}", "Delete a block list", "blocklists")
+	remove := endpoint.Operation(
+		"delete-blocklist", "DELETE /v1/blocklists/{name}", "blocklists",
+		"Delete a block list",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/blocklists", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteBlocklist{DeleteBlocklist: &statepb.DeleteBlocklist{Name: name, Expected: expected}}}
 	}))
-	endpoint.Register(to, endpoint.Operation("check-blocked", http.MethodGet, "/v1/blocked", "Find the block list that contains a URL", "blocklists"), s.checkBlocked)
+	endpoint.Register(to, endpoint.Operation(
+		"check-blocked", "GET /v1/blocked", "blocklists",
+		"Find the block list that contains a URL",
+	), s.checkBlocked)
 }
 
 func (s *Service) getBlocklist(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[BlocklistBody], error) {

@@ -40,10 +40,16 @@ type editedBlocklist struct {
 }
 
 func (s *Service) registerBlocklistEdits(to *endpoint.Operations) {
-	patch := endpoint.Operation("edit-blocklist", http.MethodPatch, "/v1/blocklists/{name}", "Add or remove block list entries", "blocklists")
+	patch := endpoint.Operation(
+		"edit-blocklist", "PATCH /v1/blocklists/{name}", "blocklists",
+		"Add or remove block list entries",
+	)
 	patch.Description = "If the list does not exist, it is created. All links to an entry are blocked until the entry is removed, including links created later."
 	endpoint.Register(to, patch, s.editBlocklist)
-	entries := endpoint.Operation("list-blocklist-entries", http.MethodGet, "/v1/blocklists/{name}/entries", "List the entries that were added individually", "blocklists")
+	entries := endpoint.Operation(
+		"list-blocklist-entries", "GET /v1/blocklists/{name}/entries", "blocklists",
+		"List the entries that were added individually",
+	)
 	entries.Description = "Sorted by name, each with the reason, the time and who added it. Entries that were uploaded as part of a whole list are not included; GET /v1/blocked finds the list that contains a URL."
 	endpoint.Register(to, entries, s.listBlocklistEntries)
 }

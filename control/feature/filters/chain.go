@@ -38,12 +38,18 @@ type putChainInput struct {
 }
 
 func (s *Service) registerChain(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("get-chain", http.MethodGet, "/v1/chain", "Show the filter chain", "filters"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-chain", "GET /v1/chain", "filters",
+		"Show the filter chain",
+	),
 		func(ctx context.Context, _ *struct{}) (*chainOutput, error) {
 			body, err := s.readChain(ctx)
 			return endpoint.Answer(endpoint.Found(body.Revision), body), err
 		})
-	endpoint.Register(to, endpoint.Operation("put-chain", http.MethodPut, "/v1/chain", "Set which filters run, their order and their parameters", "filters"), s.putChain)
+	endpoint.Register(to, endpoint.Operation(
+		"put-chain", "PUT /v1/chain", "filters",
+		"Set which filters run, their order and their parameters",
+	), s.putChain)
 }
 
 func (s *Service) readChain(ctx context.Context) (body chainBody, err error) {

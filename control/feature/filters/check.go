@@ -66,7 +66,10 @@ type checkFilterOutput struct {
 }
 
 func (s *Service) registerChecks(to *endpoint.Operations) {
-	check := endpoint.Operation("check-filter", http.MethodPost, "/v1/filters/{name}/check", "Check a rule set without pushing it, and try it on visits", "filters")
+	check := endpoint.Operation(
+		"check-filter", "POST /v1/filters/{name}/check", "filters",
+		"Check a rule set without pushing it, and try it on visits",
+	)
 	check.Description = "Responds with 200 even if the rule set is invalid; `errors` then lists what is wrong. Nothing is stored."
 	check.MaxBodyBytes = 6 * rules.MaxSource // JSON may encode one byte as \u00XX
 	endpoint.Register(to, check, s.checkFilter)

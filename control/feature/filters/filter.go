@@ -89,7 +89,10 @@ type FilterPath struct {
 }
 
 func (s *Service) registerFilters(to *endpoint.Operations) {
-	push := endpoint.Operation("push-filter", http.MethodPost, "/v1/filters/{name}", "Push a rule set or a module as the filter's next version", "filters")
+	push := endpoint.Operation(
+		"push-filter", "POST /v1/filters/{name}", "filters",
+		"Push a rule set or a module as the filter's next version",
+	)
 	push.RequestBody = &huma.RequestBody{
 		Required: true, Description: "A rule set, or a WebAssembly module of at most 4 MiB.",
 		Content: map[string]*huma.MediaType{
@@ -100,17 +103,30 @@ func (s *Service) registerFilters(to *endpoint.Operations) {
 	push.MaxBodyBytes = state.MaxUpload
 	push.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, push, s.pushFilter)
-	endpoint.Register(to, endpoint.Operation("promote-filter", http.MethodPost, "/v1/filters/{name}/promote",
-		"Activate the staged version or start it as a canary, or activate a running canary", "filters"), s.promoteFilter)
-	endpoint.Register(to, endpoint.Operation("rollback-filter", http.MethodPost, "/v1/filters/{name}/rollback",
-		"End the canary, or return to the previously active version", "filters"), s.rollbackFilter)
-	remove := endpoint.Operation("delete-filter", http.MethodDelete, "/v1/filters/{name}", "Delete a filter that is not in use", "filters")
+	endpoint.Register(to, endpoint.Operation(
+		"promote-filter", "POST /v1/filters/{name}/promote", "filters",
+		"Activate the staged version or start it as a canary, or activate a running canary",
+	), s.promoteFilter)
+	endpoint.Register(to, endpoint.Operation(
+		"rollback-filter", "POST /v1/filters/{name}/rollback", "filters",
+		"End the canary, or return to the previously active version",
+	), s.rollbackFilter)
+	remove := endpoint.Operation(
+		"delete-filter", "DELETE /v1/filters/{name}", "filters",
+		"Delete a filter that is not in use",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/filters", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteFilter{DeleteFilter: &statepb.DeleteFilter{Name: name, Expected: expected}}}
 	}))
-	endpoint.Register(to, endpoint.Operation("list-filters", http.MethodGet, "/v1/filters", "List the filters", "filters"), s.listFilters)
-	endpoint.Register(to, endpoint.Operation("get-filter", http.MethodGet, "/v1/filters/{name}", "Show a filter", "filters"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-filters", "GET /v1/filters", "filters",
+		"List the filters",
+	), s.listFilters)
+	endpoint.Register(to, endpoint.Operation(
+		"get-filter", "GET /v1/filters/{name}", "filters",
+		"Show a filter",
+	),
 		func(ctx context.Context, in *FilterPath) (*filterOutput, error) {
 			body, err := s.readFilter(ctx, in.Name)
 			return endpoint.Answer(endpoint.Found(body.Revision), body), err

@@ -42,7 +42,10 @@ var eventNames = map[statepb.Happened]string{
 }
 
 func (s *Service) registerHistory(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("get-filter-history", http.MethodGet, "/v1/filters/{name}/history", "Show the history of a filter", "filters"), s.getHistory)
+	endpoint.Register(to, endpoint.Operation(
+		"get-filter-history", "GET /v1/filters/{name}/history", "filters",
+		"Show the history of a filter",
+	), s.getHistory)
 }
 
 func (s *Service) getHistory(ctx context.Context, in *FilterPath) (*historyOutput, error) {

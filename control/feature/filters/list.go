@@ -83,7 +83,10 @@ type listHistoryOutput struct {
 }
 
 func (s *Service) registerLists(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-lists", http.MethodGet, "/v1/lists", "List the named lists that rules use", "lists"), endpoint.ListAll(s.Core, func(r raftstore.Reader) (all []askedList, err error) {
+	endpoint.Register(to, endpoint.Operation(
+		"list-lists", "GET /v1/lists", "lists",
+		"List the named lists that rules use",
+	), endpoint.ListAll(s.Core, func(r raftstore.Reader) (all []askedList, err error) {
 		lists, err := state.Lists(r)
 		if err != nil {
 			return nil, err
@@ -94,20 +97,41 @@ func (s *Service) registerLists(to *endpoint.Operations) {
 		}
 		return all, err
 	}, showList, func(out *listListsOutput) *[]ListBody { return &out.Body.Lists }))
-	endpoint.Register(to, endpoint.Operation("get-list", http.MethodGet, "/v1/lists/{name}", "Show a named list", "lists"), s.getList)
-	put := endpoint.Operation("put-list", http.MethodPut, "/v1/lists/{name}", "Replace a named list with a text file that has one entry per line", "lists")
+	endpoint.Register(to, endpoint.Operation(
+		"get-list", "GET /v1/lists/{name}", "lists",
+		"Show a named list",
+	), s.getList)
+	put := endpoint.Operation(
+		"put-list", "PUT /v1/lists/{name}", "lists",
+		"Replace a named list with a text file that has one entry per line",
+	)
 	put.MaxBodyBytes, put.BodyReadTimeout = safety.MaxText+1, blocklistTimeout
 	put.Description = "Rules can then use conditions such as visit.referrer_host in lists.NAME. Edges get the change within a second, without a new version of any filter."
 	put.RequestBody = &huma.RequestBody{}
 	endpoint.Register(to, put, s.putList)
 	put.RequestBody.Required = false // of a list that is fetched
-	endpoint.Register(to, endpoint.Operation("edit-list", http.MethodPatch, "/v1/lists/{name}", "Add or remove entries in a named list", "lists"), s.editList)
-	remove := endpoint.Operation("delete-list", http.MethodDelete, "/v1/lists/{name}", "Delete a named list that no filter uses", "lists")
+	endpoint.Register(to, endpoint.Operation(
+		"edit-list", "PATCH /v1/lists/{name}", "lists",
+		"Add or remove entries in a named list",
+	), s.editList)
+	remove := endpoint.Operation(
+		"delete-list", "DELETE /v1/lists/{name}", "lists",
+		"Delete a named list that no filter uses",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteList)
-	endpoint.Register(to, endpoint.Operation("list-list-entries", http.MethodGet, "/v1/lists/{name}/entries", "List or search the entries of a named list", "lists"), s.listListed)
-	endpoint.Register(to, endpoint.Operation("get-list-history", http.MethodGet, "/v1/lists/{name}/history", "List the changes to a named list", "lists"), s.getListHistory)
-	endpoint.Register(to, endpoint.Operation("undo-list", http.MethodPost, "/v1/lists/{name}/undo", "Undo changes to a named list", "lists"), s.undoList)
+	endpoint.Register(to, endpoint.Operation(
+		"list-list-entries", "GET /v1/lists/{name}/entries", "lists",
+		"List or search the entries of a named list",
+	), s.listListed)
+	endpoint.Register(to, endpoint.Operation(
+		"get-list-history", "GET /v1/lists/{name}/history", "lists",
+		"List the changes to a named list",
+	), s.getListHistory)
+	endpoint.Register(to, endpoint.Operation(
+		"undo-list", "POST /v1/lists/{name}/undo", "lists",
+		"Undo changes to a named list",
+	), s.undoList)
 }
 
 // askedList is a list with the filters that ask each.

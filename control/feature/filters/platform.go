@@ -77,9 +77,12 @@ type listPlatformsOutput struct {
 }
 
 func (s *Service) registerPlatforms(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-platforms", http.MethodGet, "/v1/platforms", "List the platform catalog", "platforms"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-platforms", "GET /v1/platforms", "platforms",
+		"List the platform catalog",
+	),
 		func(ctx context.Context, _ *struct{}) (*listPlatformsOutput, error) {
-			platforms, err := s.ReadPlatforms(ctx)
+			platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 			out := &listPlatformsOutput{}
 			out.Body.Platforms = []platformBody{}
 			for _, p := range platforms {
@@ -87,17 +90,26 @@ func (s *Service) registerPlatforms(to *endpoint.Operations) {
 			}
 			return out, err
 		})
-	endpoint.Register(to, endpoint.Operation("get-platform", http.MethodGet, "/v1/platforms/{id}", "Show a platform", "platforms"), s.getPlatform)
-	endpoint.Register(to, endpoint.Operation("put-platform", http.MethodPut, "/v1/platforms/{id}", "Add a platform, or replace all its fields", "platforms"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-platform", "GET /v1/platforms/{id}", "platforms",
+		"Show a platform",
+	), s.getPlatform)
+	endpoint.Register(to, endpoint.Operation(
+		"put-platform", "PUT /v1/platforms/{id}", "platforms",
+		"Add a platform, or replace all its fields",
+	),
 		func(ctx context.Context, in *putPlatformInput) (*platformOutput, error) {
 			return s.putPlatform(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/platforms", in.ID, in.IfMatch, string(in.RawBody)), in)
 		})
-	endpoint.Register(to, endpoint.Operation("update-platform", http.MethodPatch, "/v1/platforms/{id}", "Change some fields of a platform", "platforms"), s.patchPlatform)
+	endpoint.Register(to, endpoint.Operation(
+		"update-platform", "PATCH /v1/platforms/{id}", "platforms",
+		"Change some fields of a platform",
+	), s.patchPlatform)
 }
 
 // readCatalog returns the classifier's catalog of all platforms.
 func (s *Service) readCatalog(ctx context.Context) (*visit.Catalog, error) {
-	platforms, err := s.ReadPlatforms(ctx)
+	platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +131,7 @@ type PlatformPath struct {
 }
 
 func (s *Service) getPlatform(ctx context.Context, in *PlatformPath) (*platformOutput, error) {
-	platforms, err := s.ReadPlatforms(ctx)
+	platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +180,7 @@ func (s *Service) putPlatform(ctx context.Context, r *endpoint.Request, in *putP
 		return nil, err
 	}
 	if endpoint.MustExist(in.IfMatch) {
-		platforms, err := s.ReadPlatforms(ctx)
+		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 		if err != nil {
 			return nil, err
 		}
@@ -199,7 +211,7 @@ func (s *Service) putPlatform(ctx context.Context, r *endpoint.Request, in *putP
 func (s *Service) tryPlatform(ctx context.Context, r *endpoint.Request, entry visit.Entry, expected *feedpb.Revision) (*statepb.Outcome, error) {
 	for try := 0; ; try++ {
 		result, err := s.ProposeFor(ctx, r, r.First+try, func() ([]*statepb.Operation, error) {
-			platforms, err := s.ReadPlatforms(ctx)
+			platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 			if err != nil {
 				return nil, err
 			}

@@ -131,7 +131,7 @@ func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*pushed, erro
 		if len(in.RawBody) > rules.MaxSource {
 			return nil, endpoint.Problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the rule set is %d bytes long; the limit is %d", len(in.RawBody), rules.MaxSource))
 		}
-		platforms, err := s.ReadPlatforms(ctx)
+		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 		if err != nil {
 			return nil, err
 		}

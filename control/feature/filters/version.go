@@ -49,8 +49,14 @@ type text struct {
 }
 
 func (s *Service) registerVersions(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-filter-versions", http.MethodGet, "/v1/filters/{name}/versions", "List a filter's versions", "filters"), s.listVersions)
-	endpoint.Register(to, endpoint.Operation("get-filter-version", http.MethodGet, "/v1/filters/{name}/versions/{version}", "Show a version of a filter", "filters"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-filter-versions", "GET /v1/filters/{name}/versions", "filters",
+		"List a filter's versions",
+	), s.listVersions)
+	endpoint.Register(to, endpoint.Operation(
+		"get-filter-version", "GET /v1/filters/{name}/versions/{version}", "filters",
+		"Show a version of a filter",
+	),
 		func(ctx context.Context, in *VersionPath) (*endpoint.Output[versionBody], error) {
 			v, err := s.readVersion(ctx, in.Name, in.Number)
 			if err != nil {
@@ -58,10 +64,16 @@ func (s *Service) registerVersions(to *endpoint.Operations) {
 			}
 			return &endpoint.Output[versionBody]{Status: http.StatusOK, Body: v.show()}, nil
 		})
-	source := endpoint.Operation("get-filter-source", http.MethodGet, "/v1/filters/{name}/versions/{version}/source", "Show the rule set of a version", "filters")
+	source := endpoint.Operation(
+		"get-filter-source", "GET /v1/filters/{name}/versions/{version}/source", "filters",
+		"Show the rule set of a version",
+	)
 	source.Responses = endpoint.TextOf("The rule set, as it was pushed.", "application/yaml")
 	endpoint.Register(to, source, s.getSource)
-	compare := endpoint.Operation("diff-filter", http.MethodGet, "/v1/filters/{name}/diff", "Compare two versions of a filter", "filters")
+	compare := endpoint.Operation(
+		"diff-filter", "GET /v1/filters/{name}/diff", "filters",
+		"Compare two versions of a filter",
+	)
 	compare.Responses = endpoint.TextOf("A unified diff of the rule sets, or of the manifests of modules. Empty: there are no differences.", "text/plain")
 	endpoint.Register(to, compare, s.diffVersions)
 }

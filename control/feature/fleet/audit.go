@@ -75,13 +75,28 @@ type putAuditRetentionInput struct {
 }
 
 func (s *Service) registerAuditLog(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-audit", http.MethodGet, "/v1/audit", "List the records of the audit log, newest first", "audit"), s.listAudit)
-	endpoint.Register(to, endpoint.Operation("verify-audit", http.MethodGet, "/v1/audit/verify", "Verify that the audit log is complete and unchanged", "audit"), s.verifyAudit)
-	export := endpoint.Operation("export-audit", http.MethodGet, "/v1/audit/export", "Export the audit log as NDJSON, oldest first", "audit")
+	endpoint.Register(to, endpoint.Operation(
+		"list-audit", "GET /v1/audit", "audit",
+		"List the records of the audit log, newest first",
+	), s.listAudit)
+	endpoint.Register(to, endpoint.Operation(
+		"verify-audit", "GET /v1/audit/verify", "audit",
+		"Verify that the audit log is complete and unchanged",
+	), s.verifyAudit)
+	export := endpoint.Operation(
+		"export-audit", "GET /v1/audit/export", "audit",
+		"Export the audit log as NDJSON, oldest first",
+	)
 	export.Responses = endpoint.TextOf("One record per line.", "application/x-ndjson")
 	endpoint.Register(to, export, s.exportAudit)
-	endpoint.Register(to, endpoint.Operation("get-audit-retention", http.MethodGet, "/v1/audit/retention", "Show how much of the audit log is kept", "audit"), s.getAuditRetention)
-	endpoint.Register(to, endpoint.Operation("put-audit-retention", http.MethodPut, "/v1/audit/retention", "Set how much of the audit log is kept", "audit"), s.putAuditRetention)
+	endpoint.Register(to, endpoint.Operation(
+		"get-audit-retention", "GET /v1/audit/retention", "audit",
+		"Show how much of the audit log is kept",
+	), s.getAuditRetention)
+	endpoint.Register(to, endpoint.Operation(
+		"put-audit-retention", "PUT /v1/audit/retention", "audit",
+		"Set how much of the audit log is kept",
+	), s.putAuditRetention)
 }
 
 func (s *Service) listAudit(ctx context.Context, in *listAuditInput) (*listAuditOutput, error) {

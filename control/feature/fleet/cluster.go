@@ -85,21 +85,36 @@ func (s *Service) registerCluster(to *endpoint.Operations, nodes Cluster) {
 		}
 		return describe(ctx)
 	}
-	endpoint.Register(to, endpoint.Operation("get-cluster", http.MethodGet, "/v1/cluster", "Show the control nodes", "cluster"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-cluster", "GET /v1/cluster", "cluster",
+		"Show the control nodes",
+	),
 		func(ctx context.Context, _ *struct{}) (*clusterOutput, error) { return describe(ctx) })
-	endpoint.Register(to, endpoint.Operation("remove-node", http.MethodDelete, "/v1/cluster/nodes/{id}", "Remove a control node permanently", "cluster"),
+	endpoint.Register(to, endpoint.Operation(
+		"remove-node", "DELETE /v1/cluster/nodes/{id}", "cluster",
+		"Remove a control node permanently",
+	),
 		func(ctx context.Context, in *nodeInput) (*clusterOutput, error) {
 			return after(ctx, unlessDry(ctx, func() error { return nodes.RemoveNode(ctx, in.ID) }))
 		})
-	endpoint.Register(to, endpoint.Operation("transfer-leadership", http.MethodPost, "/v1/cluster/leader", "Transfer leadership to another control node", "cluster"),
+	endpoint.Register(to, endpoint.Operation(
+		"transfer-leadership", "POST /v1/cluster/leader", "cluster",
+		"Transfer leadership to another control node",
+	),
 		func(ctx context.Context, in *leadInput) (*clusterOutput, error) {
 			return after(ctx, unlessDry(ctx, func() error { return nodes.Lead(ctx, in.Body.Node) }))
 		})
-	endpoint.Register(to, endpoint.Operation("set-voters", http.MethodPut, "/v1/cluster/voters", "Set the number of control nodes that vote", "cluster"),
+	endpoint.Register(to, endpoint.Operation(
+		"set-voters", "PUT /v1/cluster/voters", "cluster",
+		"Set the number of control nodes that vote",
+	),
 		func(ctx context.Context, in *votersInput) (*clusterOutput, error) {
 			return after(ctx, unlessDry(ctx, func() error { return nodes.SetVoters(ctx, in.Body.Voters) }))
 		})
-	finalize := endpoint.Operation("finalize-cluster", http.MethodPost, "/v1/cluster/finalize", "Finalize an upgrade", "cluster")
+	finalize := endpoint.Operation(
+		"finalize-cluster", "POST /v1/cluster/finalize", "cluster",
+		"Finalize an upgrade",
+	)
 	finalize.Description = "Activates the newest cluster version that all control nodes support, and the features that depend on it. " +
 		"After that, older releases can no longer use the data. This happens automatically 24 hours after the last node is upgraded."
 	endpoint.Register(to, finalize, func(ctx context.Context, _ *struct{}) (*clusterOutput, error) {
@@ -109,7 +124,10 @@ func (s *Service) registerCluster(to *endpoint.Operations, nodes Cluster) {
 		}
 		return after(ctx, err)
 	})
-	backup := endpoint.Operation("back-up-cluster", http.MethodGet, "/v1/cluster/backup", "Back up all cluster data", "cluster")
+	backup := endpoint.Operation(
+		"back-up-cluster", "GET /v1/cluster/backup", "cluster",
+		"Back up all cluster data",
+	)
 	backup.Description = "A consistent copy of all data, including secrets, with checksums. `suodi cluster restore` creates a cluster from it."
 	backup.Responses = endpoint.FileOf("The backup.", "application/octet-stream")
 	endpoint.Register(to, backup, func(ctx context.Context, _ *struct{}) (*huma.StreamResponse, error) {

@@ -86,7 +86,10 @@ type fleetOutput struct {
 }
 
 func (s *Service) registerFleet(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-fleet", http.MethodGet, "/v1/fleet", "List the edges", "fleet"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-fleet", "GET /v1/fleet", "fleet",
+		"List the edges",
+	),
 		func(ctx context.Context, _ *struct{}) (*fleetOutput, error) {
 			body, _, err := s.readFleet(ctx)
 			if err != nil {
@@ -94,11 +97,17 @@ func (s *Service) registerFleet(to *endpoint.Operations) {
 			}
 			return &fleetOutput{Body: *body}, nil
 		})
-	remove := endpoint.Operation("remove-edge", http.MethodDelete, "/v1/fleet/{id}", "Remove a lost edge from the list", "fleet")
+	remove := endpoint.Operation(
+		"remove-edge", "DELETE /v1/fleet/{id}", "fleet",
+		"Remove a lost edge from the list",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	remove.Description = "If the edge reconnects, it is listed again. To keep it out, revoke its certificates."
 	endpoint.Register(to, remove, s.forgetEdge)
-	events := endpoint.Operation("watch-fleet", http.MethodGet, "/v1/fleet/events", "Watch the connected edges", "fleet")
+	events := endpoint.Operation(
+		"watch-fleet", "GET /v1/fleet/events", "fleet",
+		"Watch the connected edges",
+	)
 	events.Description = "Server-sent events, each with the full response of GET /v1/fleet: one immediately, one whenever something has changed " +
 		"(ten a second at most), and one every five seconds."
 	endpoint.RegisterEvents(to, events, map[string]any{"fleet": fleetBody{}}, s.watchFleet)

@@ -58,11 +58,18 @@ type revokeNodeInput struct {
 }
 
 func (s *Service) registerIdentities(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-identities", http.MethodGet, "/v1/identities", "List the nodes that have joined the cluster", "cluster"), s.listIdentities)
-	endpoint.Register(to, endpoint.Operation("revoke-certificate", http.MethodPost, "/v1/identities/{serial}/revoke",
-		"Revoke one certificate", "cluster"), s.revokeCertificate)
-	endpoint.Register(to, endpoint.Operation("revoke-identity", http.MethodPost, "/v1/identities/{role}/{node}/revoke",
-		"Revoke all certificates of a node", "cluster"), s.revokeNode)
+	endpoint.Register(to, endpoint.Operation(
+		"list-identities", "GET /v1/identities", "cluster",
+		"List the nodes that have joined the cluster",
+	), s.listIdentities)
+	endpoint.Register(to, endpoint.Operation(
+		"revoke-certificate", "POST /v1/identities/{serial}/revoke", "cluster",
+		"Revoke one certificate",
+	), s.revokeCertificate)
+	endpoint.Register(to, endpoint.Operation(
+		"revoke-identity", "POST /v1/identities/{role}/{node}/revoke", "cluster",
+		"Revoke all certificates of a node",
+	), s.revokeNode)
 }
 
 func (s *Service) listIdentities(ctx context.Context, _ *struct{}) (*listIdentitiesOutput, error) {

@@ -54,11 +54,20 @@ type deleteJoinTokenInput struct {
 const defaultJoinTTL = 3600 // seconds
 
 func (s *Service) registerJoinTokens(to *endpoint.Operations) {
-	create := endpoint.Operation("create-join-token", http.MethodPost, "/v1/join-tokens", "Create a join token", "cluster")
+	create := endpoint.Operation(
+		"create-join-token", "POST /v1/join-tokens", "cluster",
+		"Create a join token",
+	)
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createJoinToken)
-	endpoint.Register(to, endpoint.Operation("list-join-tokens", http.MethodGet, "/v1/join-tokens", "List the join tokens", "cluster"), s.listJoinTokens)
-	remove := endpoint.Operation("delete-join-token", http.MethodDelete, "/v1/join-tokens/{id}", "Revoke a join token", "cluster")
+	endpoint.Register(to, endpoint.Operation(
+		"list-join-tokens", "GET /v1/join-tokens", "cluster",
+		"List the join tokens",
+	), s.listJoinTokens)
+	remove := endpoint.Operation(
+		"delete-join-token", "DELETE /v1/join-tokens/{id}", "cluster",
+		"Revoke a join token",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteJoinToken)
 }

@@ -3,7 +3,6 @@ package groups
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 	"time"
 
@@ -48,7 +47,10 @@ type listCareOutput struct {
 }
 
 func (s *Service) registerCare(to *endpoint.Operations) {
-	list := endpoint.Operation("list-care", http.MethodGet, "/v1/care", "Compare each group's clicks with recent weeks, and suggest what to do", "live codes")
+	list := endpoint.Operation(
+		"list-care", "GET /v1/care", "live codes",
+		"Compare each group's clicks with recent weeks, and suggest what to do",
+	)
 	list.Description = "A click is attributed to the group in the link's from= parameter or, without one, to the group that the visitor was last shown on the domain. Suodi cannot see messages in groups. To record what you did for a group, set care with PATCH /v1/live-codes/{domain}/{slug}/slots/{slot}."
 	endpoint.Register(to, list, s.listCare)
 }

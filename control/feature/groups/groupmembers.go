@@ -33,7 +33,10 @@ type putMembersInput struct {
 }
 
 func (s *Service) registerGroupMembers(to *endpoint.Operations) {
-	put := endpoint.Operation("put-live-slot-members", http.MethodPut, "/v1/live-codes/{domain}/{slug}/slots/{slot}/members", "Report the members of a group", "live codes")
+	put := endpoint.Operation(
+		"put-live-slot-members", "PUT /v1/live-codes/{domain}/{slug}/slots/{slot}/members", "live codes",
+		"Report the members of a group",
+	)
 	put.Description = "For your own apps that are notified when members join, for example by WeCom. Members who joined without being shown the code also count towards the group's limit, and the ladder shows how many members came from the previous step. Only part of a keyed hash of each id is stored. Each report replaces the previous one, and is deleted when the group is removed or replaced. The link and its ETag do not change."
 	put.MaxBodyBytes = 30_000 * (maxMemberID + 3)
 	endpoint.Register(to, put, s.putMembers)

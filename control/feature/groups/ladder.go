@@ -2,7 +2,6 @@ package groups
 
 import (
 	"context"
-	"net/http"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/stats"
@@ -57,7 +56,10 @@ func (s *ladderStep) join(members, before map[state.GroupMember]bool) {
 }
 
 func (s *Service) registerLadders(to *endpoint.Operations) {
-	list := endpoint.Operation("list-ladders", http.MethodGet, "/v1/ladders", "Show how many people reach each step in a series of live codes", "live codes")
+	list := endpoint.Operation(
+		"list-ladders", "GET /v1/ladders", "live codes",
+		"Show how many people reach each step in a series of live codes",
+	)
 	list.Description = "A ladder begins with a live code that no other live code leads to, and follows live.next."
 	endpoint.Register(to, list, s.listLadders)
 }

@@ -157,12 +157,21 @@ type listLiveCodesOutput struct {
 }
 
 func (s *Service) registerLiveCodes(to *endpoint.Operations) {
-	create := endpoint.Operation("create-live-code", http.MethodPost, "/v1/live-codes", "Create a live code", "live codes")
+	create := endpoint.Operation(
+		"create-live-code", "POST /v1/live-codes", "live codes",
+		"Create a live code",
+	)
 	create.DefaultStatus = http.StatusCreated
 	create.Description = "A live code is a link with the live field, which contains its groups. Use /v1/links to change, delete or undo it."
 	endpoint.Register(to, create, s.createLiveCode)
-	endpoint.Register(to, endpoint.Operation("list-live-codes", http.MethodGet, "/v1/live-codes", "List live codes with the status of their groups", "live codes"), s.listLiveCodes)
-	endpoint.Register(to, endpoint.Operation("get-live-code", http.MethodGet, "/v1/live-codes/{domain}/{slug}", "Show a live code", "live codes"), s.getLiveCode)
+	endpoint.Register(to, endpoint.Operation(
+		"list-live-codes", "GET /v1/live-codes", "live codes",
+		"List live codes with the status of their groups",
+	), s.listLiveCodes)
+	endpoint.Register(to, endpoint.Operation(
+		"get-live-code", "GET /v1/live-codes/{domain}/{slug}", "live codes",
+		"Show a live code",
+	), s.getLiveCode)
 }
 
 func (s *Service) createLiveCode(ctx context.Context, in *newLiveCodeInput) (*endpoint.Created[liveCodeBody], error) {

@@ -95,21 +95,45 @@ type signSlotOutput struct {
 
 func (s *Service) registerLiveSlots(to *endpoint.Operations) {
 	const path = "/v1/live-codes/{domain}/{slug}/slots/{slot}"
-	endpoint.Register(to, endpoint.Operation("get-live-slot", http.MethodGet, path, "Show a group of a live code", "live codes"), s.getSlot)
-	read := endpoint.Operation("read-live-slot-code", http.MethodPost, path+"/read", "Read a group's QR code from a picture", "live codes")
+	endpoint.Register(to, endpoint.Operation(
+		"get-live-slot", "GET "+path, "live codes",
+		"Show a group of a live code",
+	), s.getSlot)
+	read := endpoint.Operation(
+		"read-live-slot-code", "POST "+path+"/read", "live codes",
+		"Read a group's QR code from a picture",
+	)
 	read.Description = "Changes nothing. Rejects pictures without a code or with several codes, and codes that point to this service, belong to another group or have expired."
 	read.RequestBody = links.PictureBody("A PNG, JPEG, GIF or WebP picture of at most 5 MiB.")
 	limitPicture(&read)
 	endpoint.Register(to, read, s.readSlotCode)
-	endpoint.Register(to, endpoint.Operation("put-live-slot-code", http.MethodPut, path+"/code", "Replace a group's code", "live codes"), s.putSlotCode)
-	endpoint.Register(to, endpoint.Operation("update-live-slot", http.MethodPatch, path, "Change the settings of a group", "live codes"), s.updateSlot)
-	endpoint.Register(to, endpoint.Operation("delete-live-slot", http.MethodDelete, path, "Remove a group from a live code", "live codes"), s.deleteSlot)
-	endpoint.Register(to, endpoint.Operation("undo-live-slot-code", http.MethodPost, path+"/undo", "Restore the code that was replaced", "live codes"), s.undoSlotCode)
-	renew := endpoint.Operation("renew-live-links", http.MethodPost, "/v1/live-links/renew", "Revoke all links that let staff replace groups' codes", "live codes")
+	endpoint.Register(to, endpoint.Operation(
+		"put-live-slot-code", "PUT "+path+"/code", "live codes",
+		"Replace a group's code",
+	), s.putSlotCode)
+	endpoint.Register(to, endpoint.Operation(
+		"update-live-slot", "PATCH "+path, "live codes",
+		"Change the settings of a group",
+	), s.updateSlot)
+	endpoint.Register(to, endpoint.Operation(
+		"delete-live-slot", "DELETE "+path, "live codes",
+		"Remove a group from a live code",
+	), s.deleteSlot)
+	endpoint.Register(to, endpoint.Operation(
+		"undo-live-slot-code", "POST "+path+"/undo", "live codes",
+		"Restore the code that was replaced",
+	), s.undoSlotCode)
+	renew := endpoint.Operation(
+		"renew-live-links", "POST /v1/live-links/renew", "live codes",
+		"Revoke all links that let staff replace groups' codes",
+	)
 	renew.DefaultStatus = http.StatusNoContent
 	renew.Description = "Use this if a link was sent to the wrong people. The next reminder contains new links."
 	endpoint.Register(to, renew, s.renewSlotLinks)
-	endpoint.Register(to, endpoint.Operation("sign-live-slot", http.MethodPost, path+"/link", "Create a link that lets staff replace the group's code", "live codes"), s.signSlot)
+	endpoint.Register(to, endpoint.Operation(
+		"sign-live-slot", "POST "+path+"/link", "live codes",
+		"Create a link that lets staff replace the group's code",
+	), s.signSlot)
 }
 
 // slotKey returns the link of a group, if the caller may access the group.

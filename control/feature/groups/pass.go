@@ -42,12 +42,21 @@ type passKeyBody struct {
 type passKeyOutput struct{ Body passKeyBody }
 
 func (s *Service) registerPasses(to *endpoint.Operations) {
-	create := endpoint.Operation("create-live-pass", http.MethodPost, "/v1/live-codes/{domain}/{slug}/passes", "Create a pass for a live code that requires one", "live codes")
+	create := endpoint.Operation(
+		"create-live-pass", "POST /v1/live-codes/{domain}/{slug}/passes", "live codes",
+		"Create a pass for a live code that requires one",
+	)
 	create.Description = "Changes nothing: a pass is a URL with a signature. Suodi does not handle payments: your shop creates a pass once it has been paid."
 	endpoint.Register(to, create, s.createPass)
 	const key = "/v1/live-codes/{domain}/{slug}/pass-key"
-	endpoint.Register(to, endpoint.Operation("get-live-pass-key", http.MethodGet, key, "Show the key that lets a shop sign passes itself", "live codes"), s.getPassKey)
-	renew := endpoint.Operation("renew-live-pass-key", http.MethodPost, key, "Replace the key, which invalidates all passes", "live codes")
+	endpoint.Register(to, endpoint.Operation(
+		"get-live-pass-key", "GET "+key, "live codes",
+		"Show the key that lets a shop sign passes itself",
+	), s.getPassKey)
+	renew := endpoint.Operation(
+		"renew-live-pass-key", "POST "+key, "live codes",
+		"Replace the key, which invalidates all passes",
+	)
 	renew.Description = "Use this if the key has leaked. Undoing a change to the live code does not restore the old key."
 	endpoint.Register(to, renew, s.renewPassKey)
 }

@@ -60,14 +60,23 @@ type calendarOutput struct {
 }
 
 func (s *Service) registerWeeks(to *endpoint.Operations) {
-	list := endpoint.Operation("list-weeks", http.MethodGet, "/v1/weeks", "List weeks with their entries", "weeks")
+	list := endpoint.Operation(
+		"list-weeks", "GET /v1/weeks", "weeks",
+		"List weeks with their entries",
+	)
 	list.Description = "A week is a link's schedule, in its week field. Use /v1/links to create, change or undo it."
 	endpoint.Register(to, list, s.listWeeks)
-	post := endpoint.Operation("record-week-post", http.MethodPost, "/v1/live-codes/{domain}/{slug}/slots/{slot}/posts", "Record that a week's entry for today was posted in a group", "weeks")
+	post := endpoint.Operation(
+		"record-week-post", "POST /v1/live-codes/{domain}/{slug}/slots/{slot}/posts", "weeks",
+		"Record that a week's entry for today was posted in a group",
+	)
 	post.Description = "GET /v1/weeks then shows this for today, so that colleagues do not post it again."
 	post.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, post, s.recordPost)
-	get := endpoint.Operation("get-week-calendar", http.MethodGet, "/v1/weeks/{domain}/{slug}/calendar", "Export a link's week as a calendar file (.ics)", "weeks")
+	get := endpoint.Operation(
+		"get-week-calendar", "GET /v1/weeks/{domain}/{slug}/calendar", "weeks",
+		"Export a link's week as a calendar file (.ics)",
+	)
 	get.Responses = endpoint.TextOf("The calendar.", "text/calendar")
 	endpoint.Register(to, get, s.getCalendar)
 }

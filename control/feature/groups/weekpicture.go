@@ -55,15 +55,24 @@ type weekPictureOutput struct {
 
 func (s *Service) registerWeekPictures(to *endpoint.Operations) {
 	const path = "/v1/weeks/{domain}/{slug}/entries/{entry}/picture"
-	get := endpoint.Operation("get-week-picture", http.MethodGet, "/v1/weeks/{domain}/{slug}/pictures/{picture}", "Read a week entry's picture", "weeks")
+	get := endpoint.Operation(
+		"get-week-picture", "GET /v1/weeks/{domain}/{slug}/pictures/{picture}", "weeks",
+		"Read a week entry's picture",
+	)
 	get.Responses = endpoint.FileOf("The picture.", "image/jpeg")
 	endpoint.Register(to, get, s.getWeekPicture)
-	put := endpoint.Operation("put-week-picture", http.MethodPut, path, "Set a week entry's picture", "weeks")
+	put := endpoint.Operation(
+		"put-week-picture", "PUT "+path, "weeks",
+		"Set a week entry's picture",
+	)
 	put.Description = "The picture is scaled down to a width of 1,080 pixels and stored as JPEG without metadata, such as where it was taken. The entry's picture field contains its name."
 	put.RequestBody = links.PictureBody("A PNG, JPEG, GIF or WebP picture of at most 5 MiB.")
 	limitPicture(&put)
 	endpoint.Register(to, put, s.putWeekPicture)
-	endpoint.Register(to, endpoint.Operation("delete-week-picture", http.MethodDelete, path, "Remove a week entry's picture", "weeks"), s.deleteWeekPicture)
+	endpoint.Register(to, endpoint.Operation(
+		"delete-week-picture", "DELETE "+path, "weeks",
+		"Remove a week entry's picture",
+	), s.deleteWeekPicture)
 }
 
 // weekEntry returns an entry of a link's week.

@@ -55,22 +55,37 @@ const (
 )
 
 func (s *Service) registerKits(to *endpoint.Operations) {
-	list := endpoint.Operation("list-kits", http.MethodGet, "/v1/kits", "List the kits that come with Suodi", "kits")
+	list := endpoint.Operation(
+		"list-kits", "GET /v1/kits", "kits",
+		"List the kits that come with Suodi",
+	)
 	list.Description = "A kit is a file with links, live codes, weeks and campaigns that belong together, and a few questions. The list is in the language of the request."
 	endpoint.Register(to, list, s.listKits)
-	pack := endpoint.Operation("export-kit", http.MethodPost, "/v1/kits/export", "Create a kit from links and campaigns", "kits")
+	pack := endpoint.Operation(
+		"export-kit", "POST /v1/kits/export", "kits",
+		"Create a kit from links and campaigns",
+	)
 	pack.Description = "The file contains no group codes, member counts, passwords, notes or past dates. Nothing is stored."
 	endpoint.Register(to, pack, s.packKit)
-	create := endpoint.Operation("create-kit-use", http.MethodPost, "/v1/kit-uses", "Create everything in a kit", "kits")
+	create := endpoint.Operation(
+		"create-kit-use", "POST /v1/kit-uses", "kits",
+		"Create everything in a kit",
+	)
 	create.Description = "Names that are already taken get a number. Either everything is created or nothing is. DELETE /v1/kit-uses/{name} undoes it."
 	create.DefaultStatus, create.MaxBodyBytes = http.StatusCreated, 2*kit.MaxSize // the file as JSON
 	endpoint.Register(to, create, s.useKit)
-	endpoint.Register(to, endpoint.Operation("list-kit-uses", http.MethodGet, "/v1/kit-uses", "List what was created from kits", "kits"), func(ctx context.Context, _ *struct{}) (*listKitUsesOutput, error) {
+	endpoint.Register(to, endpoint.Operation(
+		"list-kit-uses", "GET /v1/kit-uses", "kits",
+		"List what was created from kits",
+	), func(ctx context.Context, _ *struct{}) (*listKitUsesOutput, error) {
 		out, err := &listKitUsesOutput{}, error(nil)
 		out.Body.Uses, err = s.kitUses(ctx, "")
 		return out, err
 	})
-	undo := endpoint.Operation("delete-kit-use", http.MethodDelete, "/v1/kit-uses/{name}", "Undo the use of a kit", "kits")
+	undo := endpoint.Operation(
+		"delete-kit-use", "DELETE /v1/kit-uses/{name}", "kits",
+		"Undo the use of a kit",
+	)
 	undo.Description = "Links go to the trash. If the kit was used less than an hour ago and nobody has visited them yet, they are deleted instead, and their slugs are free again. Anything that somebody has changed since is kept."
 	endpoint.Register(to, undo, s.undoKitUse)
 }

@@ -119,7 +119,10 @@ type batchBody struct {
 }
 
 func (s *Service) registerBatches(to *endpoint.Operations) {
-	create := endpoint.Operation("create-links", http.MethodPost, "/v1/links/batch", "Create up to 10,000 links; rows fail independently", "links")
+	create := endpoint.Operation(
+		"create-links", "POST /v1/links/batch", "links",
+		"Create up to 10,000 links; rows fail independently",
+	)
 	create.MaxBodyBytes = endpoint.MaxBatchBody
 	create.BodyReadTimeout = time.Minute
 	create.Metadata = map[string]any{endpoint.HasRows: true}

@@ -20,7 +20,10 @@ type lookUpOutput struct {
 }
 
 func (s *Service) registerDestinations(to *endpoint.Operations) {
-	look := endpoint.Operation("look-up-destination", http.MethodPost, "/v1/links/{domain}/{slug}/lookup", "Check whether a link's destination works", "links")
+	look := endpoint.Operation(
+		"look-up-destination", "POST /v1/links/{domain}/{slug}/lookup", "links",
+		"Check whether a link's destination works",
+	)
 	look.Description = "Requests the destination once, and changes nothing. Addresses that are not on the public internet are not requested. To check all links of a domain regularly, set its check_destinations."
 	endpoint.Register(to, look, s.lookUpDestination)
 }

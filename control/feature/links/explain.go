@@ -57,8 +57,14 @@ type explainHeaderOutput struct {
 const explainTimeout = 5 * time.Second
 
 func (s *Service) registerExplanations(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("explain-link", http.MethodPost, "/v1/links/{domain}/{slug}/explain", "Explain how an edge would handle a visit", "links"), s.Explain)
-	endpoint.Register(to, endpoint.Operation("sign-explain-header", http.MethodPost, "/v1/explain-header", "Create a request header that makes any edge explain a visit", "links"), s.signExplain)
+	endpoint.Register(to, endpoint.Operation(
+		"explain-link", "POST /v1/links/{domain}/{slug}/explain", "links",
+		"Explain how an edge would handle a visit",
+	), s.Explain)
+	endpoint.Register(to, endpoint.Operation(
+		"sign-explain-header", "POST /v1/explain-header", "links",
+		"Create a request header that makes any edge explain a visit",
+	), s.signExplain)
 }
 
 var CountryCode = regexp.MustCompile(`^[A-Z]{2}$`)

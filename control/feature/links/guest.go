@@ -84,16 +84,31 @@ type deleteReportInput struct {
 }
 
 func (s *Service) registerGuests(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-guest-domains", http.MethodGet, "/v1/guests/domains", "List the domains on which anybody can create links", "links"), s.listGuestDomains)
-	create := endpoint.Operation("create-guest-link", http.MethodPost, "/v1/guests/links", "Create a link without signing in", "links")
+	endpoint.Register(to, endpoint.Operation(
+		"list-guest-domains", "GET /v1/guests/domains", "links",
+		"List the domains on which anybody can create links",
+	), s.listGuestDomains)
+	create := endpoint.Operation(
+		"create-guest-link", "POST /v1/guests/links", "links",
+		"Create a link without signing in",
+	)
 	create.Description = "Only on domains with guest_url. The link ends after 180 days. Each IP address can create ten links an hour."
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createGuestLink)
-	report := endpoint.Operation("create-report", http.MethodPost, "/v1/reports", "Report a link, as a visitor", "links")
+	report := endpoint.Operation(
+		"create-report", "POST /v1/reports", "links",
+		"Report a link, as a visitor",
+	)
 	report.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, report, s.createReport)
-	endpoint.Register(to, endpoint.Operation("list-reports", http.MethodGet, "/v1/reports", "List the links that visitors have reported", "links"), s.listReports)
-	remove := endpoint.Operation("delete-report", http.MethodDelete, "/v1/reports/{domain}/{slug}", "Delete the reports about a link once they have been dealt with", "links")
+	endpoint.Register(to, endpoint.Operation(
+		"list-reports", "GET /v1/reports", "links",
+		"List the links that visitors have reported",
+	), s.listReports)
+	remove := endpoint.Operation(
+		"delete-report", "DELETE /v1/reports/{domain}/{slug}", "links",
+		"Delete the reports about a link once they have been dealt with",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteReport)
 }

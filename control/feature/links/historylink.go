@@ -62,9 +62,18 @@ type UndoInput struct {
 
 func (s *Service) registerLinkHistory(to *endpoint.Operations) {
 	const path = "/v1/links/{domain}/{slug}"
-	endpoint.Register(to, endpoint.Operation("get-link-history", http.MethodGet, path+"/history", "List the versions of a link", "links"), s.getLinkHistory)
-	endpoint.Register(to, endpoint.Operation("diff-link", http.MethodGet, path+"/diff", "Compare two versions of a link", "links"), s.diffLink)
-	endpoint.Register(to, endpoint.Operation("undo-link", http.MethodPost, path+"/undo", "Restore an earlier version of a link", "links"), s.UndoLink)
+	endpoint.Register(to, endpoint.Operation(
+		"get-link-history", "GET "+path+"/history", "links",
+		"List the versions of a link",
+	), s.getLinkHistory)
+	endpoint.Register(to, endpoint.Operation(
+		"diff-link", "GET "+path+"/diff", "links",
+		"Compare two versions of a link",
+	), s.diffLink)
+	endpoint.Register(to, endpoint.Operation(
+		"undo-link", "POST "+path+"/undo", "links",
+		"Restore an earlier version of a link",
+	), s.UndoLink)
 }
 
 // ReadVersions returns the versions of a link that are kept, the current one first.

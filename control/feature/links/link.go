@@ -56,14 +56,29 @@ func (c LinkChange) changed() (key link.Key, want *feedpb.Revision, err error) {
 }
 
 func (s *Service) registerLinks(to *endpoint.Operations) {
-	create := endpoint.Operation("create-link", http.MethodPost, "/v1/links", "Create a link", "links")
+	create := endpoint.Operation(
+		"create-link", "POST /v1/links", "links",
+		"Create a link",
+	)
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createLink)
-	endpoint.Register(to, endpoint.Operation("list-links", http.MethodGet, "/v1/links", "List or search links", "links"), s.listLinks)
-	endpoint.Register(to, endpoint.Operation("get-link", http.MethodGet, "/v1/links/{domain}/{slug}", "Show a link", "links"), s.getLink)
-	endpoint.Register(to, endpoint.Operation("update-link", http.MethodPatch, "/v1/links/{domain}/{slug}", "Change some fields of a link", "links"), s.updateLink)
+	endpoint.Register(to, endpoint.Operation(
+		"list-links", "GET /v1/links", "links",
+		"List or search links",
+	), s.listLinks)
+	endpoint.Register(to, endpoint.Operation(
+		"get-link", "GET /v1/links/{domain}/{slug}", "links",
+		"Show a link",
+	), s.getLink)
+	endpoint.Register(to, endpoint.Operation(
+		"update-link", "PATCH /v1/links/{domain}/{slug}", "links",
+		"Change some fields of a link",
+	), s.updateLink)
 	s.registerRenames(to)
-	remove := endpoint.Operation("delete-link", http.MethodDelete, "/v1/links/{domain}/{slug}", "Move a link to the trash", "links")
+	remove := endpoint.Operation(
+		"delete-link", "DELETE /v1/links/{domain}/{slug}", "links",
+		"Move a link to the trash",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteLink)
 }

@@ -2,7 +2,6 @@ package links
 
 import (
 	"context"
-	"net/http"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/state"
@@ -56,5 +55,8 @@ func (s *Service) listLinkValues(ctx context.Context, in *linkValuesInput) (*lin
 }
 
 func (s *Service) registerLinkValues(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-link-values", http.MethodGet, "/v1/links/values", "List the tags, campaigns or UTM values in use", "links"), s.listLinkValues)
+	endpoint.Register(to, endpoint.Operation(
+		"list-link-values", "GET /v1/links/values", "links",
+		"List the tags, campaigns or UTM values in use",
+	), s.listLinkValues)
 }

@@ -55,11 +55,17 @@ type changeOwnershipInput struct {
 }
 
 func (s *Service) registerOwnerships(to *endpoint.Operations) {
-	list := endpoint.Operation("list-ownerships", http.MethodGet, "/v1/ownerships", "List the objects that declarations own", "links")
+	list := endpoint.Operation(
+		"list-ownerships", "GET /v1/ownerships", "links",
+		"List the objects that declarations own",
+	)
 	list.Description = "The folder of files that suodi apply reads is a declaration, which owns everything created from it. Requests with the Suodi-Owner header " +
 		"can only change or delete that owner's objects; requests without it can change everything. Deleted objects have no owner."
 	endpoint.Register(to, list, s.listOwnerships)
-	endpoint.Register(to, endpoint.Operation("change-ownership", http.MethodPatch, "/v1/ownerships/{owner}", "Add existing objects to a declaration, or remove them from it", "links"), s.changeOwnership)
+	endpoint.Register(to, endpoint.Operation(
+		"change-ownership", "PATCH /v1/ownerships/{owner}", "links",
+		"Add existing objects to a declaration, or remove them from it",
+	), s.changeOwnership)
 }
 
 // reachesThing reports whether a grant reaches a thing: links are called "link" and domain/slug.

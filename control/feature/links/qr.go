@@ -108,22 +108,33 @@ type codeBody struct {
 }
 
 func (s *Service) registerQRCodes(to *endpoint.Operations) {
-	get := endpoint.Operation("link-qr", http.MethodGet, "/v1/links/{domain}/{slug}/qr", "Create a link's QR code", "qr")
+	get := endpoint.Operation(
+		"link-qr", "GET /v1/links/{domain}/{slug}/qr", "qr",
+		"Create a link's QR code",
+	)
 	get.Responses = endpoint.FileOf("The code.", "image/png", "image/svg+xml")
 	endpoint.Register(to, get, func(ctx context.Context, in *LinkQRInput) (*qrOutput, error) { return s.linkQR(ctx, in, nil, 0) })
 
-	logo := endpoint.Operation("link-qr-logo", http.MethodPost, "/v1/links/{domain}/{slug}/qr", "Create a link's QR code with a logo", "qr")
+	logo := endpoint.Operation(
+		"link-qr-logo", "POST /v1/links/{domain}/{slug}/qr", "qr",
+		"Create a link's QR code with a logo",
+	)
 	logo.RequestBody = PictureBody("The logo: a PNG, JPEG, GIF or WebP picture.")
 	logo.Responses = endpoint.FileOf("The code.", "image/png", "image/svg+xml")
 	endpoint.Register(to, logo, s.logoQR)
 
-	placements := endpoint.Operation("link-qr-placements", http.MethodPost, "/v1/links/{domain}/{slug}/qr/placements",
-		"Create a link's QR codes for many placements, as a ZIP file with a table", "qr")
+	placements := endpoint.Operation(
+		"link-qr-placements", "POST /v1/links/{domain}/{slug}/qr/placements", "qr",
+		"Create a link's QR codes for many placements, as a ZIP file with a table",
+	)
 	placements.Responses = endpoint.FileOf("The archive.", "application/zip")
 	placements.MaxBodyBytes = 2 * endpoint.MaxBody // a logo of the usual size, in base64
 	endpoint.Register(to, placements, s.placementsQR)
 
-	decode := endpoint.Operation("decode-qr", http.MethodPost, "/v1/qr/decode", "Read the QR codes in a picture", "qr")
+	decode := endpoint.Operation(
+		"decode-qr", "POST /v1/qr/decode", "qr",
+		"Read the QR codes in a picture",
+	)
 	decode.RequestBody = PictureBody("A PNG, JPEG, GIF or WebP picture.")
 	decode.MaxBodyBytes = MaxPicture
 	endpoint.Register(to, decode, s.decodeQR)

@@ -28,7 +28,10 @@ type renameLinkInput struct {
 }
 
 func (s *Service) registerRenames(to *endpoint.Operations) {
-	rename := endpoint.Operation("rename-link", http.MethodPost, "/v1/links/{domain}/{slug}/rename", "Change the slug of a link", "links")
+	rename := endpoint.Operation(
+		"rename-link", "POST /v1/links/{domain}/{slug}/rename", "links",
+		"Change the slug of a link",
+	)
 	rename.Description = "The change is atomic. The link keeps its id, history, visits and everything else, and the old slug becomes an alias unless no_alias is set. Undoing the change restores the old slug."
 	endpoint.Register(to, rename, s.renameLink)
 }

@@ -50,17 +50,32 @@ type listTemplatesOutput struct {
 }
 
 func (s *Service) registerTemplates(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-templates", http.MethodGet, "/v1/templates", "List link templates", "templates"), s.listTemplates)
+	endpoint.Register(to, endpoint.Operation(
+		"list-templates", "GET /v1/templates", "templates",
+		"List link templates",
+	), s.listTemplates)
 	get := func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[templateBody], error) {
 		find := func(r raftstore.Reader, name string) (*state.Template, error) { return s.findTemplate(ctx, r, name) }
 		return endpoint.GetOne(s.Core, "template", find, showTemplate)(ctx, in)
 	}
-	endpoint.Register(to, endpoint.Operation("get-template", http.MethodGet, "/v1/templates/{name}", "Show a link template", "templates"), get)
-	endpoint.Register(to, endpoint.Operation("put-template", http.MethodPut, "/v1/templates/{name}", "Create a link template, or replace the one with this name", "templates"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-template", "GET /v1/templates/{name}", "templates",
+		"Show a link template",
+	), get)
+	endpoint.Register(to, endpoint.Operation(
+		"put-template", "PUT /v1/templates/{name}", "templates",
+		"Create a link template, or replace the one with this name",
+	),
 		endpoint.PutOne(s.Core, "PUT /v1/templates", s.putTemplate, get))
-	endpoint.Register(to, endpoint.Operation("update-template", http.MethodPatch, "/v1/templates/{name}", "Change some fields of a link template", "templates"),
+	endpoint.Register(to, endpoint.Operation(
+		"update-template", "PATCH /v1/templates/{name}", "templates",
+		"Change some fields of a link template",
+	),
 		endpoint.PatchOne(s.Core, "PATCH /v1/templates", s.putTemplate, get, func(t *templateBody) putTemplateInputBody { return putTemplateInputBody{t.Title, t.Fields} }))
-	remove := endpoint.Operation("delete-template", http.MethodDelete, "/v1/templates/{name}", "Delete a link template; links created from it do not change", "templates")
+	remove := endpoint.Operation(
+		"delete-template", "DELETE /v1/templates/{name}", "templates",
+		"Delete a link template; links created from it do not change",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/templates", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteTemplate{DeleteTemplate: &statepb.DeleteTemplate{Name: name, Expected: expected}}}

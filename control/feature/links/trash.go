@@ -96,18 +96,39 @@ type putTrashRetentionInput struct {
 }
 
 func (s *Service) registerTrash(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-trash", http.MethodGet, "/v1/trash", "List the links in the trash, most recently deleted first", "links"), s.listTrash)
-	endpoint.Register(to, endpoint.Operation("get-trashed-link", http.MethodGet, "/v1/trash/{domain}/{slug}", "Show a link in the trash", "links"), s.getTrashed)
-	purgeOne := endpoint.Operation("purge-link", http.MethodDelete, "/v1/trash/{domain}/{slug}", "Purge a link in the trash", "links")
+	endpoint.Register(to, endpoint.Operation(
+		"list-trash", "GET /v1/trash", "links",
+		"List the links in the trash, most recently deleted first",
+	), s.listTrash)
+	endpoint.Register(to, endpoint.Operation(
+		"get-trashed-link", "GET /v1/trash/{domain}/{slug}", "links",
+		"Show a link in the trash",
+	), s.getTrashed)
+	purgeOne := endpoint.Operation(
+		"purge-link", "DELETE /v1/trash/{domain}/{slug}", "links",
+		"Purge a link in the trash",
+	)
 	purgeOne.Description = "Deletes the link permanently. Its slug stays reserved unless release is set. Responds with 404 if the link is not in the trash, for example because it has just been restored."
 	purgeOne.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, purgeOne, s.purgeLink)
-	purge := endpoint.Operation("purge-trash", http.MethodDelete, "/v1/trash", "Purge links deleted before a given time", "links")
+	purge := endpoint.Operation(
+		"purge-trash", "DELETE /v1/trash", "links",
+		"Purge links deleted before a given time",
+	)
 	purge.Description = "Purged links cannot be restored. Their slugs stay reserved unless release is set."
 	endpoint.Register(to, purge, s.purgeTrash)
-	endpoint.Register(to, endpoint.Operation("restore-link", http.MethodPost, "/v1/links/{domain}/{slug}/restore", "Restore a link from the trash", "links"), s.restoreLink)
-	endpoint.Register(to, endpoint.Operation("get-trash-retention", http.MethodGet, "/v1/trash/retention", "Show how long links stay in the trash", "links"), s.getTrashRetention)
-	endpoint.Register(to, endpoint.Operation("put-trash-retention", http.MethodPut, "/v1/trash/retention", "Set how long links stay in the trash", "links"), s.putTrashRetention)
+	endpoint.Register(to, endpoint.Operation(
+		"restore-link", "POST /v1/links/{domain}/{slug}/restore", "links",
+		"Restore a link from the trash",
+	), s.restoreLink)
+	endpoint.Register(to, endpoint.Operation(
+		"get-trash-retention", "GET /v1/trash/retention", "links",
+		"Show how long links stay in the trash",
+	), s.getTrashRetention)
+	endpoint.Register(to, endpoint.Operation(
+		"put-trash-retention", "PUT /v1/trash/retention", "links",
+		"Set how long links stay in the trash",
+	), s.putTrashRetention)
 }
 
 // noLink returns the problem for a missing link, which says whether it was deleted.

@@ -49,7 +49,10 @@ type listPartnersOutput struct {
 }
 
 func (s *Service) registerPartners(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-partners", http.MethodGet, "/v1/partners", "List the partners", "partners"), func(ctx context.Context, in *endpoint.ObjectPage) (*listPartnersOutput, error) {
+	endpoint.Register(to, endpoint.Operation(
+		"list-partners", "GET /v1/partners", "partners",
+		"List the partners",
+	), func(ctx context.Context, in *endpoint.ObjectPage) (*listPartnersOutput, error) {
 		return endpoint.ListPage(s.Core, func(r raftstore.Reader, after string, limit int) ([]endpoint.MandateStatus[state.Partner], error) {
 			some, err := state.Partners(r, after, limit, endpoint.CallerOf(ctx).Grant().OfEditedDomains().Reaches)
 			if err != nil {
@@ -70,11 +73,20 @@ func (s *Service) registerPartners(to *endpoint.Operations) {
 		}
 		return endpoint.GetOne(s.Core, "partner", find, s.showPartner)(ctx, in)
 	}
-	endpoint.Register(to, endpoint.Operation("get-partner", http.MethodGet, "/v1/partners/{name}", "Show a partner", "partners"), get)
-	put := endpoint.Operation("put-partner", http.MethodPut, "/v1/partners/{name}", "Create a partner, or replace the one with this name", "partners")
+	endpoint.Register(to, endpoint.Operation(
+		"get-partner", "GET /v1/partners/{name}", "partners",
+		"Show a partner",
+	), get)
+	put := endpoint.Operation(
+		"put-partner", "PUT /v1/partners/{name}", "partners",
+		"Create a partner, or replace the one with this name",
+	)
 	put.Description = "A partner gets a share of the orders that came through their links and were confirmed by the shop. There is only one level, and nothing is paid for clicks or shares, because platforms ban domains for that."
 	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/partners", s.putPartner, get))
-	remove := endpoint.Operation("delete-partner", http.MethodDelete, "/v1/partners/{name}", "Delete a partner who is owed nothing", "partners")
+	remove := endpoint.Operation(
+		"delete-partner", "DELETE /v1/partners/{name}", "partners",
+		"Delete a partner who is owed nothing",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deletePartner)
 	endpoint.Register(to, endpoint.AdoptOperation("partner", "Adopt a partner, so that their page opens with your rights"), endpoint.AdoptOne(s.Core, adoptPartner, get))

@@ -123,18 +123,33 @@ type commissionsOutput struct {
 }
 
 func (s *Service) registerStatements(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-commissions", http.MethodGet, "/v1/commissions", "Show what all partners are owed for a month", "partners"), s.listCommissions)
-	endpoint.Register(to, endpoint.Operation("get-partner-statement", http.MethodGet, "/v1/partners/{name}/statement", "Show a partner's clicks and orders, and what is owed for them", "partners"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-commissions", "GET /v1/commissions", "partners",
+		"Show what all partners are owed for a month",
+	), s.listCommissions)
+	endpoint.Register(to, endpoint.Operation(
+		"get-partner-statement", "GET /v1/partners/{name}/statement", "partners",
+		"Show a partner's clicks and orders, and what is owed for them",
+	),
 		func(ctx context.Context, in *statementInput) (*statementOutput, error) {
 			return s.statement(ctx, in.Name, "", in.Month.Month)
 		})
-	endpoint.Register(to, endpoint.Operation("read-partner", http.MethodPost, "/v1/partners/read", "Read a partner's statement, with the key from their page's address", "partners"),
+	endpoint.Register(to, endpoint.Operation(
+		"read-partner", "POST /v1/partners/read", "partners",
+		"Read a partner's statement, with the key from their page's address",
+	),
 		func(ctx context.Context, in *readPartnerInput) (*statementOutput, error) {
 			name, secret, _ := strings.Cut(in.Body.Key, ".")
 			return s.statement(ctx, name, cmp.Or(secret, "none"), in.Body.Month.Month)
 		})
-	endpoint.Register(to, endpoint.Operation("pay-partner", http.MethodPost, "/v1/partners/{name}/payments", "Record that a partner was paid", "partners"), s.payPartner)
-	endpoint.Register(to, endpoint.Operation("judge-commission", http.MethodPost, "/v1/partners/{name}/orders/{order}", "Decide whether a partner's order counts", "partners"), s.judgeCommission)
+	endpoint.Register(to, endpoint.Operation(
+		"pay-partner", "POST /v1/partners/{name}/payments", "partners",
+		"Record that a partner was paid",
+	), s.payPartner)
+	endpoint.Register(to, endpoint.Operation(
+		"judge-commission", "POST /v1/partners/{name}/orders/{order}", "partners",
+		"Decide whether a partner's order counts",
+	), s.judgeCommission)
 }
 
 // ledger is a partner with their orders and refunds.

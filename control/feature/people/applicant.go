@@ -38,18 +38,24 @@ type applicantInput struct {
 }
 
 func (s *Service) registerApplicants(to *endpoint.Operations) {
-	list := endpoint.Operation("list-applicants", http.MethodGet, "/v1/applicants",
-		"List who has signed in at a provider and waits for approval", "providers")
+	list := endpoint.Operation(
+		"list-applicants", "GET /v1/applicants", "providers",
+		"List who has signed in at a provider and waits for approval",
+	)
 	endpoint.Register(to, list, endpoint.ListAll(s.Core, state.Applicants, showApplicant,
 		func(out *listApplicantsOutput) *[]applicantBody { return &out.Body.Applicants }))
 
-	approve := endpoint.Operation("approve-applicant", http.MethodPost, "/v1/applicants/{id}/approve",
-		"Let in somebody who waits for approval", "providers")
+	approve := endpoint.Operation(
+		"approve-applicant", "POST /v1/applicants/{id}/approve", "providers",
+		"Let in somebody who waits for approval",
+	)
 	approve.Description = "A new user gets the roles that the provider's settings give to everybody, and can then sign in."
 	endpoint.Register(to, approve, s.approveApplicant)
 
-	remove := endpoint.Operation("delete-applicant", http.MethodDelete, "/v1/applicants/{id}",
-		"Take somebody off the list of those who wait", "providers")
+	remove := endpoint.Operation(
+		"delete-applicant", "DELETE /v1/applicants/{id}", "providers",
+		"Take somebody off the list of those who wait",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	drop := endpoint.DeleteOne(s.Core, "DELETE /v1/applicants", func(name string, _ *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{

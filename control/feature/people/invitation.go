@@ -103,15 +103,30 @@ type acceptInvitationInput struct {
 }
 
 func (s *Service) registerInvitations(to *endpoint.Operations) {
-	create := endpoint.Operation("create-invitation", http.MethodPost, "/v1/invitations", "Invite somebody, with a link that works once", "people")
+	create := endpoint.Operation(
+		"create-invitation", "POST /v1/invitations", "people",
+		"Invite somebody, with a link that works once",
+	)
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createInvitation)
-	endpoint.Register(to, endpoint.Operation("list-invitations", http.MethodGet, "/v1/invitations", "List the pending invitations", "people"), s.listInvitations)
-	remove := endpoint.Operation("delete-invitation", http.MethodDelete, "/v1/invitations/{id}", "Withdraw an invitation", "people")
+	endpoint.Register(to, endpoint.Operation(
+		"list-invitations", "GET /v1/invitations", "people",
+		"List the pending invitations",
+	), s.listInvitations)
+	remove := endpoint.Operation(
+		"delete-invitation", "DELETE /v1/invitations/{id}", "people",
+		"Withdraw an invitation",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deleteInvitation)
-	endpoint.Register(to, endpoint.Operation("read-invitation", http.MethodPost, "/v1/invitations/read", "Show the invitation that a code belongs to", "people"), s.readInvitation)
-	accept := endpoint.Operation("accept-invitation", http.MethodPost, "/v1/invitations/accept", "Accept an invitation, and sign in", "people")
+	endpoint.Register(to, endpoint.Operation(
+		"read-invitation", "POST /v1/invitations/read", "people",
+		"Show the invitation that a code belongs to",
+	), s.readInvitation)
+	accept := endpoint.Operation(
+		"accept-invitation", "POST /v1/invitations/accept", "people",
+		"Accept an invitation, and sign in",
+	)
 	accept.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, accept, s.acceptInvitation)
 }

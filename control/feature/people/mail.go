@@ -69,15 +69,27 @@ type forgottenInput struct {
 }
 
 func (s *Service) registerMail(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("get-mail", http.MethodGet, "/v1/mail", "Show how mail is sent", "mail"), s.getMail)
-	endpoint.Register(to, endpoint.Operation("put-mail", http.MethodPut, "/v1/mail", "Set the server that mail is sent through", "mail"), s.putMail)
-	test := endpoint.Operation("test-mail", http.MethodPost, "/v1/mail/test", "Send a message to test the settings", "mail")
+	endpoint.Register(to, endpoint.Operation(
+		"get-mail", "GET /v1/mail", "mail",
+		"Show how mail is sent",
+	), s.getMail)
+	endpoint.Register(to, endpoint.Operation(
+		"put-mail", "PUT /v1/mail", "mail",
+		"Set the server that mail is sent through",
+	), s.putMail)
+	test := endpoint.Operation(
+		"test-mail", "POST /v1/mail/test", "mail",
+		"Send a message to test the settings",
+	)
 	test.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, test, func(ctx context.Context, in *testMailInput) (*struct{}, error) {
 		chinese := endpoint.CallerOf(ctx).ReadsChinese()
 		return nil, s.SendMail(ctx, in.Body.To, pick(chinese, "Suodi can send mail", "缩地可以发邮件了"), pick(chinese, "If you can read this message, the mail settings work.", "收到这封邮件，说明设置正确。"))
 	})
-	forgotten := endpoint.Operation("forget-password", http.MethodPost, "/v1/sessions/forgotten", "Send a password-reset link", "sessions")
+	forgotten := endpoint.Operation(
+		"forget-password", "POST /v1/sessions/forgotten", "sessions",
+		"Send a password-reset link",
+	)
 	forgotten.Description = "The link works only once, and expires after an hour. The response is the same whether or not the user exists."
 	forgotten.DefaultStatus = http.StatusAccepted
 	endpoint.Register(to, forgotten, s.forgotPassword)

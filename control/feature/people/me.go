@@ -69,11 +69,17 @@ type patchMeInput struct {
 }
 
 func (s *Service) registerMe(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("get-me", http.MethodGet, "/v1/me", "Show the current user or service, and their rights", "people"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-me", "GET /v1/me", "people",
+		"Show the current user or service, and their rights",
+	),
 		func(ctx context.Context, _ *struct{}) (*endpoint.Output[meBody], error) {
 			return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, s.showMe(ctx, endpoint.CallerOf(ctx))), nil
 		})
-	endpoint.Register(to, endpoint.Operation("update-me", http.MethodPatch, "/v1/me", "Change your own name, address, language or password", "people"), s.updateMe)
+	endpoint.Register(to, endpoint.Operation(
+		"update-me", "PATCH /v1/me", "people",
+		"Change your own name, address, language or password",
+	), s.updateMe)
 }
 
 func (s *Service) showMe(ctx context.Context, c endpoint.Caller) meBody {

@@ -63,15 +63,30 @@ type deletePasskeyInput struct {
 type passkeySessionInput struct{ Body PasskeyAnswer }
 
 func (s *Service) registerPasskeys(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-passkeys", http.MethodGet, "/v1/passkeys", "List your passkeys", "sessions"), s.listPasskeys)
-	endpoint.Register(to, endpoint.Operation("begin-passkey", http.MethodPost, "/v1/passkeys/begin", "Start adding a passkey", "sessions"), s.beginPasskey)
-	create := endpoint.Operation("create-passkey", http.MethodPost, "/v1/passkeys", "Add a passkey that a device has created", "sessions")
+	endpoint.Register(to, endpoint.Operation(
+		"list-passkeys", "GET /v1/passkeys", "sessions",
+		"List your passkeys",
+	), s.listPasskeys)
+	endpoint.Register(to, endpoint.Operation(
+		"begin-passkey", "POST /v1/passkeys/begin", "sessions",
+		"Start adding a passkey",
+	), s.beginPasskey)
+	create := endpoint.Operation(
+		"create-passkey", "POST /v1/passkeys", "sessions",
+		"Add a passkey that a device has created",
+	)
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createPasskey)
-	remove := endpoint.Operation("delete-passkey", http.MethodDelete, "/v1/passkeys/{id}", "Delete one of your passkeys", "sessions")
+	remove := endpoint.Operation(
+		"delete-passkey", "DELETE /v1/passkeys/{id}", "sessions",
+		"Delete one of your passkeys",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deletePasskey)
-	endpoint.Register(to, endpoint.Operation("begin-passkey-session", http.MethodPost, "/v1/sessions/passkeys/begin", "Start signing in with a passkey", "sessions"),
+	endpoint.Register(to, endpoint.Operation(
+		"begin-passkey-session", "POST /v1/sessions/passkeys/begin", "sessions",
+		"Start signing in with a passkey",
+	),
 		func(ctx context.Context, _ *struct{}) (*beginPasskeyOutput, error) {
 			keys, err := s.passkeySite(ctx)
 			if err != nil {
@@ -81,7 +96,10 @@ func (s *Service) registerPasskeys(to *endpoint.Operations) {
 			out.Body.Options, out.Body.State, err = keys.BeginSignIn(endpoint.CallerOf(ctx).Origin())
 			return out, err
 		})
-	session := endpoint.Operation("create-passkey-session", http.MethodPost, "/v1/sessions/passkeys", "Sign in with a passkey", "sessions")
+	session := endpoint.Operation(
+		"create-passkey-session", "POST /v1/sessions/passkeys", "sessions",
+		"Sign in with a passkey",
+	)
 	session.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, session, s.createPasskeySession)
 }

@@ -101,16 +101,28 @@ type listProvidersOutput struct {
 
 func (s *Service) registerProviderSettings(to *endpoint.Operations) {
 	s.registerApplicants(to)
-	endpoint.Register(to, endpoint.Operation("list-providers", http.MethodGet, "/v1/providers", "List the providers for single sign-on", "providers"), func(ctx context.Context, _ *struct{}) (*listProvidersOutput, error) {
+	endpoint.Register(to, endpoint.Operation(
+		"list-providers", "GET /v1/providers", "providers",
+		"List the providers for single sign-on",
+	), func(ctx context.Context, _ *struct{}) (*listProvidersOutput, error) {
 		return endpoint.ListAll(s.Core, state.Providers, showProvider(ctx), func(out *listProvidersOutput) *[]ProviderBody { return &out.Body.Providers })(ctx, nil)
 	})
 	get := func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[ProviderBody], error) {
 		return endpoint.GetOne(s.Core, "provider", state.GetProvider, showProvider(ctx))(ctx, in)
 	}
-	endpoint.Register(to, endpoint.Operation("get-provider", http.MethodGet, "/v1/providers/{name}", "Show a provider", "providers"), get)
-	endpoint.Register(to, endpoint.Operation("put-provider", http.MethodPut, "/v1/providers/{name}", "Let people sign in with a provider, or through a proxy", "providers"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-provider", "GET /v1/providers/{name}", "providers",
+		"Show a provider",
+	), get)
+	endpoint.Register(to, endpoint.Operation(
+		"put-provider", "PUT /v1/providers/{name}", "providers",
+		"Let people sign in with a provider, or through a proxy",
+	),
 		endpoint.PutOne(s.Core, "PUT /v1/providers", s.putProvider, get))
-	remove := endpoint.Operation("delete-provider", http.MethodDelete, "/v1/providers/{name}", "Delete a provider; its users are kept", "providers")
+	remove := endpoint.Operation(
+		"delete-provider", "DELETE /v1/providers/{name}", "providers",
+		"Delete a provider; its users are kept",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/providers", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteProvider{DeleteProvider: &statepb.DeleteProvider{Name: name, Expected: expected}}}

@@ -95,23 +95,47 @@ type sessionCodeOutput struct {
 }
 
 func (s *Service) registerSessions(to *endpoint.Operations) {
-	create := endpoint.Operation("create-session", http.MethodPost, "/v1/sessions", "Sign in with a name and a password, with the request's token or with a sign-in code", "sessions")
+	create := endpoint.Operation(
+		"create-session", "POST /v1/sessions", "sessions",
+		"Sign in with a name and a password, with the request's token or with a sign-in code",
+	)
 	create.Description = "The session is stored in a cookie that scripts cannot read. Requests with the cookie and without an Authorization header have the rights of the user or token."
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createSession)
-	endpoint.Register(to, endpoint.Operation("list-sign-in-ways", http.MethodGet, "/v1/sessions/ways", "List the ways to sign in", "sessions"), s.signInWays)
-	code := endpoint.Operation("create-session-code", http.MethodPost, "/v1/sessions/codes", "Create a code that signs in one browser, once", "sessions")
+	endpoint.Register(to, endpoint.Operation(
+		"list-sign-in-ways", "GET /v1/sessions/ways", "sessions",
+		"List the ways to sign in",
+	), s.signInWays)
+	code := endpoint.Operation(
+		"create-session-code", "POST /v1/sessions/codes", "sessions",
+		"Create a code that signs in one browser, once",
+	)
 	code.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, code, s.createSessionCode)
-	confirm := endpoint.Operation("confirm-session", http.MethodPost, "/v1/sessions/{id}/confirm", "Confirm a browser that is signing in with your code", "sessions")
+	confirm := endpoint.Operation(
+		"confirm-session", "POST /v1/sessions/{id}/confirm", "sessions",
+		"Confirm a browser that is signing in with your code",
+	)
 	confirm.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, confirm, s.confirmSession)
-	endpoint.Register(to, endpoint.Operation("get-session", http.MethodGet, "/v1/sessions/current", "Show the token or session of the request, and its rights", "sessions"), s.getSession)
-	endpoint.Register(to, endpoint.Operation("list-sessions", http.MethodGet, "/v1/sessions", "List the sessions of the user or token, or all with the admin scope", "sessions"), s.listSessions)
-	end := endpoint.Operation("end-session", http.MethodDelete, "/v1/sessions/{id}", "End a session; current means the session of the request", "sessions")
+	endpoint.Register(to, endpoint.Operation(
+		"get-session", "GET /v1/sessions/current", "sessions",
+		"Show the token or session of the request, and its rights",
+	), s.getSession)
+	endpoint.Register(to, endpoint.Operation(
+		"list-sessions", "GET /v1/sessions", "sessions",
+		"List the sessions of the user or token, or all with the admin scope",
+	), s.listSessions)
+	end := endpoint.Operation(
+		"end-session", "DELETE /v1/sessions/{id}", "sessions",
+		"End a session; current means the session of the request",
+	)
 	end.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, end, s.endSession)
-	all := endpoint.Operation("end-sessions", http.MethodDelete, "/v1/sessions", "End all other sessions of the user or token", "sessions")
+	all := endpoint.Operation(
+		"end-sessions", "DELETE /v1/sessions", "sessions",
+		"End all other sessions of the user or token",
+	)
 	all.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, all, s.endOtherSessions)
 }

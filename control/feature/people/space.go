@@ -32,18 +32,30 @@ type listSpacesOutput struct {
 }
 
 func (s *Service) registerSpaces(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-spaces", http.MethodGet, "/v1/spaces", "List the spaces", "spaces"), s.listSpaces)
+	endpoint.Register(to, endpoint.Operation(
+		"list-spaces", "GET /v1/spaces", "spaces",
+		"List the spaces",
+	), s.listSpaces)
 	get := endpoint.GetOne(s.Core, "space", state.GetSpace, showSpace)
-	endpoint.Register(to, endpoint.Operation("get-space", http.MethodGet, "/v1/spaces/{name}", "Show a space", "spaces"), func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[spaceBody], error) {
+	endpoint.Register(to, endpoint.Operation(
+		"get-space", "GET /v1/spaces/{name}", "spaces",
+		"Show a space",
+	), func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[spaceBody], error) {
 		if !endpoint.CallerOf(ctx).Grant().SeesSpace(in.Name) {
 			return nil, endpoint.Problem(http.StatusNotFound, "there is no space "+in.Name)
 		}
 		return get(ctx, in)
 	})
-	put := endpoint.Operation("put-space", http.MethodPut, "/v1/spaces/{name}", "Create or replace a space: a group of links with its own members", "spaces")
+	put := endpoint.Operation(
+		"put-space", "PUT /v1/spaces/{name}", "spaces",
+		"Create or replace a space: a group of links with its own members",
+	)
 	put.Description = "A link belongs to the space in its `space` field. Members are users with a role in the space, which you can give them with PATCH /v1/users/{id}."
 	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/spaces", s.putSpace, get))
-	remove := endpoint.Operation("delete-space", http.MethodDelete, "/v1/spaces/{name}", "Delete a space", "spaces")
+	remove := endpoint.Operation(
+		"delete-space", "DELETE /v1/spaces/{name}", "spaces",
+		"Delete a space",
+	)
 	remove.Description = "Its links are kept, but are no longer shared. Its name cannot be used again."
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/spaces", func(name string, expected *feedpb.Revision) *statepb.Operation {

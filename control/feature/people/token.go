@@ -176,13 +176,28 @@ type changeTokenInput struct {
 }
 
 func (s *Service) registerTokens(to *endpoint.Operations) {
-	create := endpoint.Operation("create-token", http.MethodPost, "/v1/tokens", "Create a token", "tokens")
+	create := endpoint.Operation(
+		"create-token", "POST /v1/tokens", "tokens",
+		"Create a token",
+	)
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createToken)
-	endpoint.Register(to, endpoint.Operation("list-tokens", http.MethodGet, "/v1/tokens", "List the tokens", "tokens"), s.listTokens)
-	endpoint.Register(to, endpoint.Operation("get-token", http.MethodGet, "/v1/tokens/{id}", "Show a token", "tokens"), s.getToken)
-	endpoint.Register(to, endpoint.Operation("rotate-token", http.MethodPost, "/v1/tokens/{id}/rotate", "Replace a token's value; the old one stops working immediately", "tokens"), s.rotateToken)
-	revoke := endpoint.Operation("revoke-token", http.MethodDelete, "/v1/tokens/{id}", "Revoke a token", "tokens")
+	endpoint.Register(to, endpoint.Operation(
+		"list-tokens", "GET /v1/tokens", "tokens",
+		"List the tokens",
+	), s.listTokens)
+	endpoint.Register(to, endpoint.Operation(
+		"get-token", "GET /v1/tokens/{id}", "tokens",
+		"Show a token",
+	), s.getToken)
+	endpoint.Register(to, endpoint.Operation(
+		"rotate-token", "POST /v1/tokens/{id}/rotate", "tokens",
+		"Replace a token's value; the old one stops working immediately",
+	), s.rotateToken)
+	revoke := endpoint.Operation(
+		"revoke-token", "DELETE /v1/tokens/{id}", "tokens",
+		"Revoke a token",
+	)
 	revoke.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, revoke, s.revokeToken)
 }

@@ -109,8 +109,14 @@ type removeUserInput struct {
 }
 
 func (s *Service) registerUsers(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-users", http.MethodGet, "/v1/users", "List the users", "people"), s.listUsers)
-	endpoint.Register(to, endpoint.Operation("get-user", http.MethodGet, "/v1/users/{id}", "Show a user", "people"), func(ctx context.Context, in *UserPath) (*endpoint.Output[userBody], error) {
+	endpoint.Register(to, endpoint.Operation(
+		"list-users", "GET /v1/users", "people",
+		"List the users",
+	), s.listUsers)
+	endpoint.Register(to, endpoint.Operation(
+		"get-user", "GET /v1/users/{id}", "people",
+		"Show a user",
+	), func(ctx context.Context, in *UserPath) (*endpoint.Output[userBody], error) {
 		u, err := s.findUser(ctx, in.ID)
 		if err != nil {
 			return nil, err
@@ -123,11 +129,20 @@ func (s *Service) registerUsers(to *endpoint.Operations) {
 		}
 		return endpoint.Answer(endpoint.Found(u.Revision), body), err
 	})
-	endpoint.Register(to, endpoint.Operation("update-user", http.MethodPatch, "/v1/users/{id}", "Change a user's name, address or roles", "people"), s.updateUser)
-	put := endpoint.Operation("put-user", http.MethodPut, "/v1/users/{id}", "Create or update a user, by e-mail address", "people")
+	endpoint.Register(to, endpoint.Operation(
+		"update-user", "PATCH /v1/users/{id}", "people",
+		"Change a user's name, address or roles",
+	), s.updateUser)
+	put := endpoint.Operation(
+		"put-user", "PUT /v1/users/{id}", "people",
+		"Create or update a user, by e-mail address",
+	)
 	put.Description = "Creates the user if nobody has the address yet. New users have no password: invite them with POST /v1/invitations, with their id in `user`."
 	endpoint.Register(to, put, s.putUser)
-	remove := endpoint.Operation("remove-user", http.MethodDelete, "/v1/users/{id}", "Remove a user", "people")
+	remove := endpoint.Operation(
+		"remove-user", "DELETE /v1/users/{id}", "people",
+		"Remove a user",
+	)
 	remove.Description = "Immediately ends the user's sessions, tokens and staff links. Their short links do not change; to hand them to a colleague, name the colleague in `to`. The user's name stays in the change history unless `forget` is set."
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.removeUser)

@@ -26,7 +26,10 @@ type exportClicksInput struct {
 }
 
 func (s *Service) registerClickExports(to *endpoint.Operations) {
-	export := endpoint.Operation("export-clicks", http.MethodGet, "/v1/stats/clicks", "List clicks one by one", "clicks")
+	export := endpoint.Operation(
+		"export-clicks", "GET /v1/stats/clicks", "clicks",
+		"List clicks one by one",
+	)
 	export.Description = "Lists clicks, newest first, with the time to the minute and the properties that clicks can be grouped by. Clicks whose details are no longer kept are left out. IP addresses and user agents are not included. A response that ends without its last chunk is incomplete."
 	export.Responses = endpoint.TextOf("The clicks.", "application/x-ndjson", "text/csv")
 	endpoint.Register(to, export, s.exportClicks)

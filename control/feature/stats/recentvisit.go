@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
+	"suodi/control/state"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
 )
@@ -62,14 +62,17 @@ type recentVisitsOutput struct {
 }
 
 func (s *Service) registerRecentVisits(to *endpoint.Operations) {
-	visits := endpoint.Operation("list-recent-visits", http.MethodGet, "/v1/stats/visits", "List the latest visits", "clicks")
+	visits := endpoint.Operation(
+		"list-recent-visits", "GET /v1/stats/visits", "clicks",
+		"List the latest visits",
+	)
 	visits.Description = "Shows the latest visits, which edges keep in memory: at most a hundred per second. Visits that are not counted as clicks are included, but visits to slugs that do not exist are not. " +
 		"Visits are not stored, and IP addresses are not shown."
 	endpoint.Register(to, visits, s.listRecentVisits)
 }
 
 func (s *Service) listRecentVisits(ctx context.Context, in *recentVisitsInput) (*recentVisitsOutput, error) {
-	platforms, err := s.ReadPlatforms(ctx)
+	platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 	if err != nil {
 		return nil, err
 	}

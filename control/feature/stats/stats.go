@@ -115,7 +115,10 @@ type clickTopOutput struct {
 }
 
 func (s *Service) registerStats(to *endpoint.Operations) {
-	totals := endpoint.Operation("get-click-totals", http.MethodGet, "/v1/stats/totals", "Count clicks", "clicks")
+	totals := endpoint.Operation(
+		"get-click-totals", "GET /v1/stats/totals", "clicks",
+		"Count clicks",
+	)
 	totals.Description = "Counts clicks for a link, a tag, a campaign, a domain or all links together. Each click is counted exactly once, usually immediately and nearly always within two seconds."
 	endpoint.Register(to, totals, func(ctx context.Context, in *clickTotalsInput) (*clickTotalsOutput, error) {
 		out := &clickTotalsOutput{}
@@ -133,7 +136,10 @@ func (s *Service) registerStats(to *endpoint.Operations) {
 			return cmp.Or(err, out.Body.cover(ctx, r, asked, report.Hour))
 		})
 	})
-	endpoint.Register(to, endpoint.Operation("get-click-series", http.MethodGet, "/v1/stats/series", "Count clicks over time", "clicks"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-click-series", "GET /v1/stats/series", "clicks",
+		"Count clicks over time",
+	),
 		func(ctx context.Context, in *clickSeriesInput) (*clickSeriesOutput, error) {
 			out := &clickSeriesOutput{}
 			return out, s.AskClicks(ctx, endpoint.ViewerOf(ctx), in.ClickFilter, func(r raftstore.Reader, asked *ClicksAsked) (err error) {
@@ -162,7 +168,10 @@ func (s *Service) registerStats(to *endpoint.Operations) {
 				return cmp.Or(err, out.Body.cover(ctx, r, asked, report.Hour))
 			})
 		})
-	endpoint.Register(to, endpoint.Operation("get-top-clicks", http.MethodGet, "/v1/stats/top", "Count clicks by platform, country, source or another dimension", "clicks"),
+	endpoint.Register(to, endpoint.Operation(
+		"get-top-clicks", "GET /v1/stats/top", "clicks",
+		"Count clicks by platform, country, source or another dimension",
+	),
 		func(ctx context.Context, in *clickTopInput) (*clickTopOutput, error) {
 			out := &clickTopOutput{}
 			by, err := report.ParseDimension(in.By)

@@ -59,14 +59,26 @@ type EditPath struct {
 type editOutput = endpoint.Output[editJob]
 
 func (s *Service) registerEdits(to *endpoint.Operations) {
-	create := endpoint.Operation("edit-links", http.MethodPost, "/v1/edits", "Change many links at once", "links")
+	create := endpoint.Operation(
+		"edit-links", "POST /v1/edits", "links",
+		"Change many links at once",
+	)
 	create.Description = "With dry_run, reports how many links would change and shows the first changes. The response is sent when all links are done; meanwhile GET /v1/edits/{id} shows the progress, and DELETE cancels it. " +
 		"If some links cannot be changed, the others still are. Each change is in the link's history, and POST /v1/edits/{id}/undo reverts them all. " +
 		"Links that need no change are left as they are, so you can complete an interrupted edit by sending it again."
 	endpoint.Register(to, create, s.editLinks)
-	endpoint.Register(to, endpoint.Operation("undo-edit", http.MethodPost, "/v1/edits/{id}/undo", "Revert an edit", "links"), s.undoEdit)
-	endpoint.Register(to, endpoint.Operation("list-edits", http.MethodGet, "/v1/edits", "List edits", "links"), s.listEdits)
-	endpoint.Register(to, endpoint.Operation("get-edit", http.MethodGet, "/v1/edits/{id}", "Show the progress or result of an edit", "links"),
+	endpoint.Register(to, endpoint.Operation(
+		"undo-edit", "POST /v1/edits/{id}/undo", "links",
+		"Revert an edit",
+	), s.undoEdit)
+	endpoint.Register(to, endpoint.Operation(
+		"list-edits", "GET /v1/edits", "links",
+		"List edits",
+	), s.listEdits)
+	endpoint.Register(to, endpoint.Operation(
+		"get-edit", "GET /v1/edits/{id}", "links",
+		"Show the progress or result of an edit",
+	),
 		func(ctx context.Context, in *EditPath) (*editOutput, error) {
 			job, err := s.findEdit(ctx, in.ID)
 			if err != nil {
@@ -75,8 +87,14 @@ func (s *Service) registerEdits(to *endpoint.Operations) {
 			body, err := s.showEdit(ctx, job)
 			return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, body), err
 		})
-	endpoint.Register(to, endpoint.Operation("list-edit-problems", http.MethodGet, "/v1/edits/{id}/problems", "List the links that an edit did not change", "links"), s.listEditProblems)
-	cancel := endpoint.Operation("cancel-edit", http.MethodDelete, "/v1/edits/{id}", "Cancel an edit; links already changed stay changed", "links")
+	endpoint.Register(to, endpoint.Operation(
+		"list-edit-problems", "GET /v1/edits/{id}/problems", "links",
+		"List the links that an edit did not change",
+	), s.listEditProblems)
+	cancel := endpoint.Operation(
+		"cancel-edit", "DELETE /v1/edits/{id}", "links",
+		"Cancel an edit; links already changed stay changed",
+	)
 	cancel.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, cancel, func(ctx context.Context, in *EditPath) (*struct{}, error) {
 		if _, err := s.findEdit(ctx, in.ID); err != nil {

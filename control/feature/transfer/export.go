@@ -35,7 +35,10 @@ func (s *Service) registerExports(to *endpoint.Operations) {
 		kind, _, _ := strings.Cut(f.ContentType(), ";")
 		names, kinds = append(names, string(f)), append(kinds, kind)
 	}
-	export := endpoint.Operation("export-links", http.MethodGet, "/v1/exports", "Download links", "links")
+	export := endpoint.Operation(
+		"export-links", "GET /v1/exports", "links",
+		"Download links",
+	)
 	export.Description = "All links as of one revision, given in the Suodi-Revision header. Formats: " + strings.Join(names, ", ") +
 		". A response that ends without its last chunk is incomplete. Formats that cannot represent a password, a limit or a pause omit links that have one: the trailer Suodi-Omitted says how many links were omitted, and Suodi-Omitted-Link lists the first of them, each with the reason. Suodi-Omitted-Field lists each field that was dropped from the other links, with the number of links. Secret filter parameters are shown as ***."
 	export.Responses = endpoint.TextOf("The file.", kinds...)

@@ -97,7 +97,10 @@ func (f *uploadedFile) Read(p []byte) (int, error) {
 }
 
 func (s *Service) registerImports(to *endpoint.Operations) {
-	create := endpoint.Operation("import-links", http.MethodPost, "/v1/imports", "Import links from a file", "links")
+	create := endpoint.Operation(
+		"import-links", "POST /v1/imports", "links",
+		"Import links from a file",
+	)
 	create.Description = "The body is the file, in one of these formats: " + strings.Join(formatNames(), ", ") +
 		". It can be any size, because rows are imported while it is uploaded. The response is sent when all rows have been imported; meanwhile GET /v1/imports/{id}/events shows the progress, and DELETE cancels it. " +
 		"If some rows fail, the others are still imported. To resume an import that stopped, repeat the request: rows already imported are skipped, and each is counted once. " +

@@ -190,8 +190,14 @@ type listImportsOutput struct {
 }
 
 func (s *Service) registerImportViews(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-imports", http.MethodGet, "/v1/imports", "List imports", "links"), s.listImports)
-	endpoint.Register(to, endpoint.Operation("get-import", http.MethodGet, "/v1/imports/{id}", "Show the progress or result of an import", "links"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-imports", "GET /v1/imports", "links",
+		"List imports",
+	), s.listImports)
+	endpoint.Register(to, endpoint.Operation(
+		"get-import", "GET /v1/imports/{id}", "links",
+		"Show the progress or result of an import",
+	),
 		func(ctx context.Context, in *ImportPath) (*importOutput, error) {
 			job, err := s.findImport(ctx, in.ID)
 			if err != nil {
@@ -199,14 +205,23 @@ func (s *Service) registerImportViews(to *endpoint.Operations) {
 			}
 			return s.answerImport(ctx, job)
 		})
-	events := endpoint.Operation("watch-import", http.MethodGet, "/v1/imports/{id}/events", "Watch an import", "links")
+	events := endpoint.Operation(
+		"watch-import", "GET /v1/imports/{id}/events", "links",
+		"Watch an import",
+	)
 	events.Description = "Server-sent events: `progress` with the import twice a second while it runs, then `end`."
 	events.Responses = endpoint.TextOf("The import, sent repeatedly.", "text/event-stream")
 	endpoint.Register(to, events, s.watchImport)
-	rows := endpoint.Operation("list-import-rows", http.MethodGet, "/v1/imports/{id}/rows", "Download the notes on an import's rows", "links")
+	rows := endpoint.Operation(
+		"list-import-rows", "GET /v1/imports/{id}/rows", "links",
+		"Download the notes on an import's rows",
+	)
 	rows.Responses = endpoint.TextOf("One note per line: row, failed, slug, field, text.", "application/x-ndjson", "text/csv")
 	endpoint.Register(to, rows, s.importRows)
-	cancel := endpoint.Operation("cancel-import", http.MethodDelete, "/v1/imports/{id}", "Cancel an import; links already imported are kept", "links")
+	cancel := endpoint.Operation(
+		"cancel-import", "DELETE /v1/imports/{id}", "links",
+		"Cancel an import; links already imported are kept",
+	)
 	cancel.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, cancel, s.cancelImport)
 }

@@ -42,7 +42,10 @@ type eventPage struct {
 }
 
 func (s *Service) registerEvents(to *endpoint.Operations) {
-	list := endpoint.Operation("list-events", http.MethodGet, "/v1/events", "List the events after a given one", "events")
+	list := endpoint.Operation(
+		"list-events", "GET /v1/events", "events",
+		"List the events after a given one",
+	)
 	list.Description = "Returns the events that webhooks send, in the same order, even if there are no webhooks. Use it if a receiver missed events, or to follow all changes. " +
 		"A token limited to certain domains only gets events for links on them. Events are kept for seven days, or fewer if they exceed 256 MiB. " +
 		"If the event given in `after` is no longer kept, the response is 410: start again with after=now, read all links with GET /v1/exports, and continue from the value of `last`."

@@ -107,22 +107,43 @@ type listDeliveriesOutput struct {
 }
 
 func (s *Service) registerWebhooks(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation("list-webhooks", http.MethodGet, "/v1/webhooks", "List the webhooks", "webhooks"),
+	endpoint.Register(to, endpoint.Operation(
+		"list-webhooks", "GET /v1/webhooks", "webhooks",
+		"List the webhooks",
+	),
 		endpoint.ListAll(s.Core, s.findWebhooks, showWebhook, func(out *listWebhooksOutput) *[]webhookBody { return &out.Body.Webhooks }))
 	get := endpoint.GetOne(s.Core, "webhook", s.findWebhook, showWebhook)
 	endpoint.Register(to, endpoint.AdoptOperation("webhook", "Adopt a webhook, so that its events are delivered with your rights"), endpoint.AdoptOne(s.Core, adoptWebhook, get))
-	endpoint.Register(to, endpoint.Operation("get-webhook", http.MethodGet, "/v1/webhooks/{name}", "Show a webhook", "webhooks"), get)
-	endpoint.Register(to, endpoint.Operation("put-webhook", http.MethodPut, "/v1/webhooks/{name}", "Create or replace a webhook", "webhooks"), endpoint.PutOne(s.Core, "PUT /v1/webhooks", s.putWebhook, get))
-	remove := endpoint.Operation("delete-webhook", http.MethodDelete, "/v1/webhooks/{name}", "Delete a webhook and its pending events", "webhooks")
+	endpoint.Register(to, endpoint.Operation(
+		"get-webhook", "GET /v1/webhooks/{name}", "webhooks",
+		"Show a webhook",
+	), get)
+	endpoint.Register(to, endpoint.Operation(
+		"put-webhook", "PUT /v1/webhooks/{name}", "webhooks",
+		"Create or replace a webhook",
+	), endpoint.PutOne(s.Core, "PUT /v1/webhooks", s.putWebhook, get))
+	remove := endpoint.Operation(
+		"delete-webhook", "DELETE /v1/webhooks/{name}", "webhooks",
+		"Delete a webhook and its pending events",
+	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/webhooks", func(name string, expected *feedpb.Revision) *statepb.Operation {
 		return &statepb.Operation{Operation: &statepb.Operation_DeleteWebhook{DeleteWebhook: &statepb.DeleteWebhook{Name: name, Expected: expected}}}
 	}))
-	test := endpoint.Operation("test-webhook", http.MethodPost, "/v1/webhooks/{name}/test", "Send a test event to a webhook", "webhooks")
+	test := endpoint.Operation(
+		"test-webhook", "POST /v1/webhooks/{name}/test", "webhooks",
+		"Send a test event to a webhook",
+	)
 	test.DefaultStatus = http.StatusAccepted
 	endpoint.Register(to, test, s.testWebhook)
-	endpoint.Register(to, endpoint.Operation("list-deliveries", http.MethodGet, "/v1/webhooks/{name}/deliveries", "List the last delivery attempts of a webhook", "webhooks"), s.listDeliveries)
-	again := endpoint.Operation("redeliver-delivery", http.MethodPost, "/v1/webhooks/{name}/deliveries/{number}/redeliver", "Redeliver the event of a delivery", "webhooks")
+	endpoint.Register(to, endpoint.Operation(
+		"list-deliveries", "GET /v1/webhooks/{name}/deliveries", "webhooks",
+		"List the last delivery attempts of a webhook",
+	), s.listDeliveries)
+	again := endpoint.Operation(
+		"redeliver-delivery", "POST /v1/webhooks/{name}/deliveries/{number}/redeliver", "webhooks",
+		"Redeliver the event of a delivery",
+	)
 	again.DefaultStatus = http.StatusAccepted
 	endpoint.Register(to, again, s.redeliver)
 }
