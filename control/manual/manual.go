@@ -40,8 +40,8 @@ func FromFiles(pages fs.FS, theme []byte) *Manual {
 // Owns reports whether a path is the manual's, whether or not there is such a page.
 func Owns(path string) bool { return path == root || strings.HasPrefix(path, root+"/") }
 
-// ServeHTTP answers a request for a path that the manual owns. A page is rendered for each request, which takes about a
-// millisecond, so a node keeps nothing for a manual that nobody reads.
+// ServeHTTP answers a request for a path that the manual owns. A page is rendered for each request, which is quick,
+// so a node keeps nothing for a manual that nobody reads.
 func (m *Manual) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name := strings.Trim(strings.TrimPrefix(r.URL.Path, root), "/")
 	if name == styleSheet {

@@ -66,7 +66,6 @@ func TestMarkdown(t *testing.T) {
 		{name: "anchor", source: "## A node's `raft` folder", want: `id="a-nodes-raft-folder"`},
 		{name: "Chinese anchor", source: "## 十分钟：从海报", want: `id="十分钟从海报"`},
 		{name: "repeated heading", source: "## Same\n## Same", want: `id="same-1"`},
-		{name: "Chinese line break", source: "海报，\n快闪", want: "海报，快闪"},
 		{name: "page", source: "[a](disks.md#full)", want: `<a href="/manual/disks#full">a</a>`},
 		{name: "other site", source: "[a](https://example.org/a.md)", want: `href="https://example.org/a.md"`},
 		{name: "source file", source: "[the *map*](../DESIGN.md#a)", want: "<p>the <em>map</em> (control/DESIGN.md)</p>"},
@@ -86,6 +85,19 @@ func TestMarkdown(t *testing.T) {
 				t.Errorf("%q is in\n%s", c.unwanted, body)
 			}
 		})
+	}
+}
+
+func TestLineBreakIsSpaceOnlyInEnglish(t *testing.T) {
+	t.Parallel()
+	book := manual.FromFiles(fstest.MapFS{
+		"page.md":    {Data: []byte("one,\ntwo")},
+		"page.zh.md": {Data: []byte("海报，\n快闪")},
+	}, nil)
+	for path, want := range map[string]string{"/manual/page": "one,\ntwo", "/manual/page.zh": "海报，快闪"} {
+		if body := get(book, path).Body.String(); !strings.Contains(body, want) {
+			t.Errorf("%q is missing in\n%s", want, body)
+		}
 	}
 }
 

@@ -36,15 +36,10 @@ type section struct{ Title, Anchor string }
 
 // render returns the HTML document for a page's Markdown. Raw HTML and links that run scripts are left out.
 func render(name string, source []byte) ([]byte, error) {
-	markdown := goldmark.New(goldmark.WithExtensions(
-		// The console's content security policy forbids the attribute style.
-		extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)),
-		// A line break between Chinese characters is not a space.
-		extension.NewCJK(extension.WithEastAsianLineBreaks(extension.EastAsianLineBreaksCSS3Draft)),
-	))
+	shown := page{Chinese: strings.HasSuffix(name, ".zh")}
+	markdown := newMarkdown(shown.Chinese)
 	tree := markdown.Parser().Parse(text.NewReader(source))
 
-	shown := page{Chinese: strings.HasSuffix(name, ".zh")}
 	shown.Title, shown.Sections = anchorHeadings(tree, source)
 	for _, link := range descendants[*ast.Link](tree) {
 		relink(link, source)
@@ -59,6 +54,17 @@ func render(name string, source []byte) ([]byte, error) {
 		return nil, fmt.Errorf("lay out %s: %w", name, err)
 	}
 	return document.Bytes(), nil
+}
+
+func newMarkdown(chinese bool) goldmark.Markdown {
+	// The console's content security policy forbids the attribute style.
+	tables := extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))
+	if !chinese {
+		return goldmark.New(goldmark.WithExtensions(tables))
+	}
+	// In Chinese a line break is not a space. In English this rule would take away the space after a comma.
+	breaks := extension.NewCJK(extension.WithEastAsianLineBreaks(extension.EastAsianLineBreaksCSS3Draft))
+	return goldmark.New(goldmark.WithExtensions(tables, breaks))
 }
 
 // anchorHeadings gives each heading its anchor, and returns the page's title and its main sections.
