@@ -69,8 +69,15 @@ linters:
         linters: [errorlint]
       # Width, nesting and complexity hold in the packages that were written or rewritten with them in mind.
       - linters: [lll, gocognit, nestif]
-        path-except: |-
-          ^(control/(lib/repeat|manual))/[^/]*$
+        path-except: "^(\
+          control/api/endpoint|\
+          control/lib/repeat|\
+          control/manual|\
+          control/api\
+          )/[^/]*$"
+      # The API's tests are older than that.
+      - linters: [lll, gocognit, nestif]
+        path: ^control/api/[^/]*_test\.go$
       # The text of a message or of a field's description stays in one piece, so that it can be searched for.
       - linters: [lll]
         source: '^[^"]*("[^"]*"[^"]*)*"[^"]{40,}"'

@@ -77,23 +77,27 @@ func (s *service) authorize(mux *http.ServeMux, needs map[string]need, next http
 		case c.User() != nil:
 			writeProblem(w, r, http.StatusForbidden, "your role does not allow this; ask an owner for a different one")
 		case !n.has(grant):
-			writeProblem(w, r, http.StatusForbidden, "the token lacks the scope "+n.lacking()+"; use a token that has it")
+			writeProblem(w, r, http.StatusForbidden,
+				"the token lacks the scope "+n.lacking()+"; use a token that has it")
 		case grant.Space != "":
-			writeProblem(w, r, http.StatusForbidden, "the token is limited to the space "+grant.Space+", but this affects other links too; use a token without that limit")
+			writeProblem(w, r, http.StatusForbidden,
+				"the token is limited to the space "+grant.Space+", but this affects other links too; use a token without that limit")
 		default:
-			writeProblem(w, r, http.StatusForbidden, "the token is limited to "+strings.Join(grant.Domains, ", ")+", but this affects all domains; use a token without that limit")
+			writeProblem(w, r, http.StatusForbidden,
+				"the token is limited to "+strings.Join(grant.Domains, ", ")+", but this affects all domains; use a token without that limit")
 		}
 	})
 }
 
-// refuseLarge refuses requests that are too large before anything of them is read. Those that do not say how large they are
-// are refused while they are read. Many clients read the response only once they have sent everything.
+// refuseLarge refuses requests that are too large before anything of them is read. Those that do not say how large they
+// are get refused while they are read. Many clients read the response only once they have sent everything.
 func refuseLarge(api huma.API) func(huma.Context, func(huma.Context)) {
 	return func(ctx huma.Context, next func(huma.Context)) {
 		r, w := humago.Unwrap(ctx)
 		if most := ctx.Operation().MaxBodyBytes; most > 0 && r.ContentLength > most {
+			detail := fmt.Sprintf("the request is too large: %d KB, at most %d KB", (r.ContentLength+1023)>>10, most>>10)
 			// Errors mean that the client has disconnected.
-			_ = huma.WriteErr(api, ctx, http.StatusRequestEntityTooLarge, fmt.Sprintf("the request is too large: %d KB, at most %d KB", (r.ContentLength+1023)>>10, most>>10))
+			_ = huma.WriteErr(api, ctx, http.StatusRequestEntityTooLarge, detail)
 			if r.Header.Get("Expect") != "" {
 				return // the client waits before it sends the body, and now never will
 			}
@@ -122,7 +126,8 @@ func keepToDomains(api huma.API) func(huma.Context, func(huma.Context)) {
 		}
 		if err := grant.Permit(string(domain)); err != nil {
 			serviceOf(ctx.Context()).Refused.Note(endpoint.CallerOf(ctx.Context()), "limited to domains")
-			_ = huma.WriteErr(api, ctx, http.StatusForbidden, err.Error()) // an error means that the client has disconnected
+			// An error means that the client has disconnected.
+			_ = huma.WriteErr(api, ctx, http.StatusForbidden, err.Error())
 			return
 		}
 		if err := serviceOf(ctx.Context()).keepToLinks(ctx, domain); err != nil {
@@ -139,15 +144,18 @@ func keepToDomains(api huma.API) func(huma.Context, func(huma.Context)) {
 func (s *service) keepToLinks(ctx huma.Context, domain link.Domain) error {
 	c := endpoint.CallerOf(ctx.Context())
 	slug, err := link.ParseSlug(ctx.Param("slug"))
-	if err != nil || c.Grant().See == nil && c.Grant().Change == nil || !strings.Contains(ctx.Operation().Path, "{slug}") {
+	reachesAll := c.Grant().See == nil && c.Grant().Change == nil
+	if err != nil || reachesAll || !strings.Contains(ctx.Operation().Path, "{slug}") {
 		return nil //nolint:nilerr // the handler reports the error
 	}
 	key := link.Key{Domain: domain, Slug: slug}
 	var sees, changes, found bool
 	err = s.Backend.ReadLatest(ctx.Context(), func(r raftstore.Reader) (err error) {
-		if sees, found, err = state.Reaches(r, key, c.Grant().See); err == nil {
-			changes, _, err = state.Reaches(r, key, c.Grant().Change)
+		sees, found, err = state.Reaches(r, key, c.Grant().See)
+		if err != nil {
+			return err
 		}
+		changes, _, err = state.Reaches(r, key, c.Grant().Change)
 		return err
 	})
 	need := scopeOf[ctx.Operation().OperationID]
@@ -158,7 +166,8 @@ func (s *service) keepToLinks(ctx huma.Context, domain link.Domain) error {
 	case err != nil || !found:
 		return err
 	case !sees:
-		return endpoint.Problem(http.StatusNotFound, "there is no link "+key.String()+", or you do not have access to it")
+		return endpoint.Problem(http.StatusNotFound,
+			"there is no link "+key.String()+", or you do not have access to it")
 	case !changes && slices.Contains(need.scopes, auth.LinksWrite):
 		return endpoint.NotYoursProblem(key.String())
 	}

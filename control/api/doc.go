@@ -1,8 +1,7 @@
-// Package api is the admin API: HTTP and JSON under /v1, described by
-// /openapi.json and shown at /docs. It authenticates and authorizes requests, turns them
-// into commands, and state into responses. What is not HTTP belongs in other packages: catalog
-// checks links, bulk runs imports and edits, blocklist changes block lists, clicks/report
-// evaluates clicks. The API sees Raft, storage and edges only through its Backend.
+// Package api is the admin API's server: HTTP and JSON under /v1, described by /openapi.json and shown at /docs. It
+// authenticates and authorizes requests, and passes them to the handlers of the features, which features.go lists. Each
+// feature is a package in control/feature, and stands on package endpoint. The API sees Raft, storage and edges only
+// through its Backend.
 //
 // Errors are problem details (RFC 9457), with one entry in errors for every
 // invalid field. Resources that can be edited have an ETag; a change with If-Match
@@ -12,12 +11,14 @@
 // To add a kind of named object, such as templates:
 //
 //  1. add its operations to package state, as operation and kind there say;
-//  2. write a file like template.go: how an object is shown, how a request becomes an operation, and a
-//     method that registers list, get, put and delete with the functions of named.go: ListPage where
-//     there may be more than 1,000 objects, else ListAll. The first argument of operation is the id by
-//     which everything else finds the operation;
-//  3. call that method in registerAll, and say in scopeOf who may use each operation; rights in
+//  2. write a file like feature/links/template.go: how an object is shown, how a request becomes an operation, and a
+//     method that registers list, get, put and delete with the handlers of endpoint/named.go: ListPage where there
+//     may be more than 1,000 objects, else ListAll;
+//  3. call that method in its feature's Register, and say in scopeOf who may use each operation; rights in
 //     scope_test.go repeats it;
 //  4. run `make generate`, which makes openapi.json and the Go client; package cli has the steps for
 //     the commands.
+//
+// A new feature gets a Service like the others, a line in each list of features.go, and its place in the order of
+// bench/house/imports_test.go.
 package api

@@ -79,13 +79,16 @@ func docsGroups(spec *huma.OpenAPI) []docsGroup {
 }
 
 func showOperation(spec *huma.OpenAPI, op *huma.Operation) docsOperation {
-	shown := docsOperation{ID: op.OperationID, Method: op.Method, Path: op.Path, Summary: op.Summary, Doc: op.Description}
+	shown := docsOperation{
+		ID: op.OperationID, Method: op.Method, Path: op.Path, Summary: op.Summary, Doc: op.Description,
+	}
 	for _, p := range op.Parameters {
 		doc := p.Description
 		if doc == "" && p.Schema != nil {
 			doc = p.Schema.Description
 		}
-		shown.Params = append(shown.Params, docsField{Name: p.Name, Where: p.In, Type: typeOf(p.Schema), Doc: doc, Required: p.Required})
+		param := docsField{Name: p.Name, Where: p.In, Type: typeOf(p.Schema), Doc: doc, Required: p.Required}
+		shown.Params = append(shown.Params, param)
 	}
 	if op.RequestBody != nil {
 		shown.Body = bodyFields(spec, op.RequestBody.Content)

@@ -35,7 +35,9 @@ type exampleOutput struct {
 }
 
 func showExample(token string) *exampleOutput {
-	cookie := http.Cookie{Name: exampleCookie, Value: token, Path: "/v1", HttpOnly: true, SameSite: http.SameSiteStrictMode}
+	cookie := http.Cookie{
+		Name: exampleCookie, Value: token, Path: "/v1", HttpOnly: true, SameSite: http.SameSiteStrictMode,
+	}
 	if token == "" {
 		cookie.MaxAge = -1
 	}
@@ -72,14 +74,19 @@ func (s *service) registerExamples(to *endpoint.Operations) {
 	})
 }
 
-// withExample answers the requests of browsers that see the example; signing in and out is not part of it.
+// isForExample reports whether the example answers requests for a path. Signing in and out is not part of it.
+func isForExample(path string) bool {
+	return strings.HasPrefix(path, "/v1/") && path != examplePath && !strings.HasPrefix(path, "/v1/sessions")
+}
+
+// withExample answers the requests of browsers that see the example.
 func withExample(example Example, next http.Handler) http.Handler {
 	if example == nil {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		cookie, err := r.Cookie(exampleCookie)
-		if err == nil && strings.HasPrefix(r.URL.Path, "/v1/") && r.URL.Path != examplePath && !strings.HasPrefix(r.URL.Path, "/v1/sessions") {
+		if err == nil && isForExample(r.URL.Path) {
 			if handler := example.Handler(cookie.Value); handler != nil {
 				r = r.Clone(r.Context())
 				r.Header.Del("Cookie")

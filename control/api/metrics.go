@@ -19,10 +19,13 @@ type metrics struct {
 func newMetrics(to prometheus.Registerer) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "suodi_api_requests_total", Help: "Requests to the API, by operation and status. 409 and 422: a change was refused; 503: there is no leader; 507: there is no disk space.",
+			Name: "suodi_api_requests_total",
+			Help: "Requests to the API, by operation and status. 409 and 422: a change was refused; 503: there is no leader; 507: there is no disk space.",
 		}, []string{"operation", "status"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "suodi_api_request_seconds", Help: "Time taken to respond to API requests.", Buckets: []float64{0.01, 0.1, 1, 10},
+			Name:    "suodi_api_request_seconds",
+			Help:    "Time taken to respond to API requests.",
+			Buckets: []float64{0.01, 0.1, 1, 10},
 		}, []string{"operation"}),
 	}
 	if to != nil {

@@ -55,7 +55,8 @@ func (n need) refuses(grant auth.Grant) string {
 	if n.own && grant.Person {
 		return ""
 	}
-	writes := len(n.scopes) > 0 && !slices.ContainsFunc(n.scopes, func(s auth.Scope) bool { return s != auth.LinksWrite && grant.Has(s) })
+	sufficesToRead := func(scope auth.Scope) bool { return scope != auth.LinksWrite && grant.Has(scope) }
+	writes := len(n.scopes) > 0 && !slices.ContainsFunc(n.scopes, sufficesToRead)
 	switch {
 	case !n.has(grant):
 		return "lacks " + n.lacking()
@@ -77,7 +78,9 @@ var (
 	readLinks  = needs(auth.LinksRead).withinDomains()
 	writeLinks = needs(auth.LinksWrite).withinDomains()
 	// seeLinks is for data that everybody who works with links needs to read.
-	seeLinks    = needs(auth.LinksRead, auth.LinksWrite, auth.ClicksRead).withinDomains()
+	seeLinks = needs(auth.LinksRead, auth.LinksWrite, auth.ClicksRead).withinDomains()
+	// declare is for those who may own something by a declaration.
+	declare     = needs(auth.LinksRead, auth.LinksWrite, auth.FiltersPush, auth.PlatformsWrite).withinDomains()
 	pushFilters = needs(auth.FiltersPush)
 	readFleet   = needs(auth.FleetRead)
 	administer  = needs(auth.Admin)

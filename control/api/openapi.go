@@ -28,18 +28,35 @@ func schemaName(t reflect.Type, hint string) string {
 
 // tagDescriptions say what the operations with a tag are about.
 var tagDescriptions = map[string]string{
-	"audit": "Who changed what.", "blocklists": "Destinations that are blocked for all links.", "campaigns": "Saved selections of links.",
-	"customers": "Customers, sorted into tiers by how often they come back.", "partners": "People who refer customers, and the commissions that they are owed.",
-	"certificates": "TLS certificates of domains, and the authority that issues them.", "clicks": "Visits, counted by link, day and property.",
-	"cluster": "Control nodes, their identities and backups.", "kits": "Templates that create several things at once.", "conversions": "Orders, sign-ups and other results of visits, as your systems report them.",
-	"domains": "Domains of short links, with their settings and files.",
-	"events":  "What has happened to links, in order.", "filters": "Rules for visits, and the order in which they apply.", "fleet": "Edges, which serve visits.",
-	"lists": "Named lists that rules refer to.", "links": "Short links: one by one, in bulk, and in the trash.", "live codes": "Links that show visitors the code of a chat group with free places.",
-	"mail": "How the control plane sends mail.", "people": "Users, their roles, and invitations.", "platforms": "Apps and browsers that links can tell apart.",
-	"providers": "Services that people sign in with.", "qr": "QR codes of links.", "sessions": "Signing in and out.",
-	"shares": "Results shared with people who do not sign in.",
-	"spaces": "Named groups of links, each with its own members.", "templates": "Defaults for new links.", "tokens": "API tokens.",
-	"webhooks": "URLs that events are sent to.", "weeks": "Links with a different destination for each day of the week.",
+	"audit":        "Who changed what.",
+	"blocklists":   "Destinations that are blocked for all links.",
+	"campaigns":    "Saved selections of links.",
+	"certificates": "TLS certificates of domains, and the authority that issues them.",
+	"clicks":       "Visits, counted by link, day and property.",
+	"cluster":      "Control nodes, their identities and backups.",
+	"conversions":  "Orders, sign-ups and other results of visits, as your systems report them.",
+	"customers":    "Customers, sorted into tiers by how often they come back.",
+	"domains":      "Domains of short links, with their settings and files.",
+	"events":       "What has happened to links, in order.",
+	"filters":      "Rules for visits, and the order in which they apply.",
+	"fleet":        "Edges, which serve visits.",
+	"kits":         "Templates that create several things at once.",
+	"links":        "Short links: one by one, in bulk, and in the trash.",
+	"lists":        "Named lists that rules refer to.",
+	"live codes":   "Links that show visitors the code of a chat group with free places.",
+	"mail":         "How the control plane sends mail.",
+	"partners":     "People who refer customers, and the commissions that they are owed.",
+	"people":       "Users, their roles, and invitations.",
+	"platforms":    "Apps and browsers that links can tell apart.",
+	"providers":    "Services that people sign in with.",
+	"qr":           "QR codes of links.",
+	"sessions":     "Signing in and out.",
+	"shares":       "Results shared with people who do not sign in.",
+	"spaces":       "Named groups of links, each with its own members.",
+	"templates":    "Defaults for new links.",
+	"tokens":       "API tokens.",
+	"webhooks":     "URLs that events are sent to.",
+	"weeks":        "Links with a different destination for each day of the week.",
 }
 
 func tagsOf(spec *huma.OpenAPI) []string {
@@ -162,22 +179,27 @@ func newSchemas(spec *huma.OpenAPI) schemas {
 			if asked[name] && !slices.Contains(schema.Required, field) {
 				property = leftOut(property)
 			}
-			if property.Nullable && len(property.Properties) > 0 { // of a patch, which removes what is null
-				patch := *property
-				patch.Properties = map[string]*huma.Schema{}
-				for part, s := range property.Properties {
-					patch.Properties[part] = s
-					if !slices.Contains(property.Required, part) {
-						patch.Properties[part] = leftOut(endpoint.OrNull(s))
-					}
-				}
-				property = &patch
+			if property.Nullable && len(property.Properties) > 0 {
+				property = withRemovableParts(property)
 			}
 			one.Properties[field] = property
 		}
 		all.published[name] = &one
 	}
 	return all
+}
+
+// withRemovableParts returns the schema of an object within a patch, where null removes an optional part.
+func withRemovableParts(object *huma.Schema) *huma.Schema {
+	patch := *object
+	patch.Properties = map[string]*huma.Schema{}
+	for name, part := range object.Properties {
+		if !slices.Contains(object.Required, name) {
+			part = leftOut(endpoint.OrNull(part))
+		}
+		patch.Properties[name] = part
+	}
+	return &patch
 }
 
 // Map implements huma.Registry.

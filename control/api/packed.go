@@ -12,11 +12,12 @@ import (
 const minPacked = 1400
 
 // packed compresses JSON for pages in browsers, which may be far away: a hundred links are 100 KB, or 7 KB
-// compressed. Programs are mostly near. What has a secret is not compressed: it would be shorter if a visitor had guessed
-// a part of that.
+// compressed. Programs are mostly near. What has a secret is not compressed: it would be shorter if a visitor had
+// guessed a part of that.
 func packed(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method != http.MethodGet || r.Header.Get("Sec-Fetch-Site") != "same-origin" || !strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+		fromOwnPage := r.Header.Get("Sec-Fetch-Site") == "same-origin"
+		if r.Method != http.MethodGet || !fromOwnPage || !strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -43,7 +44,9 @@ func (w *packingWriter) begin(size int) {
 		return
 	}
 	w.began = true
-	if h := w.Header(); size >= minPacked && !w.caller.GetsSecret() && strings.HasPrefix(h.Get("Content-Type"), "application/json") {
+	h := w.Header()
+	isJSON := strings.HasPrefix(h.Get("Content-Type"), "application/json")
+	if isJSON && size >= minPacked && !w.caller.GetsSecret() {
 		h.Set("Content-Encoding", "gzip")
 		h.Add("Vary", "Accept-Encoding")
 		h.Del("Content-Length")

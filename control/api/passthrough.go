@@ -11,12 +11,14 @@ import (
 // Passthrough returns a listener for the API. It accepts PROXY headers from this machine, where an
 // edge may forward the console's connections, so that requests have the client's address.
 func Passthrough(l net.Listener) net.Listener {
-	return &proxyproto.Listener{Listener: l, ConnPolicy: func(o proxyproto.ConnPolicyOptions) (proxyproto.Policy, error) {
-		if from, ok := o.Upstream.(*net.TCPAddr); ok && from.IP.IsLoopback() {
-			return proxyproto.USE, nil
-		}
-		return proxyproto.SKIP, nil
-	}}
+	return &proxyproto.Listener{Listener: l, ConnPolicy: trustLoopback}
+}
+
+func trustLoopback(connection proxyproto.ConnPolicyOptions) (proxyproto.Policy, error) {
+	if from, ok := connection.Upstream.(*net.TCPAddr); ok && from.IP.IsLoopback() {
+		return proxyproto.USE, nil
+	}
+	return proxyproto.SKIP, nil
 }
 
 type passthroughKey struct{}

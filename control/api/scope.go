@@ -43,7 +43,7 @@ var scopeOf = map[string]need{
 	"list-import-rows":    needs(auth.LinksWrite).forDomains(),
 	"cancel-import":       needs(auth.LinksWrite).forDomains(),
 	"export-links":        readLinks,
-	"list-ownerships":     needs(auth.LinksRead, auth.LinksWrite, auth.FiltersPush, auth.PlatformsWrite).withinDomains(),
+	"list-ownerships":     declare,
 	"change-ownership":    needs(auth.LinksWrite, auth.FiltersPush, auth.PlatformsWrite),
 	"get-link":            readLinks,
 	"explain-link":        readLinks,

@@ -120,7 +120,8 @@ func (s *service) storeUses(ctx context.Context) error {
 	var ops []*statepb.Operation
 	taken := s.uses.take()
 	if len(taken) > 0 {
-		ops = append(ops, &statepb.Operation{Operation: &statepb.Operation_TouchTokens{TouchTokens: &statepb.TouchTokens{Uses: taken}}})
+		touch := &statepb.TouchTokens{Uses: taken}
+		ops = append(ops, &statepb.Operation{Operation: &statepb.Operation_TouchTokens{TouchTokens: touch}})
 	}
 	note := s.Refused.Take()
 	if note != nil {

@@ -43,8 +43,8 @@ func (s *service) bounded(next http.Handler) http.Handler {
 }
 
 // answered counts a request, and logs it with the id that the client got: at the level debug, or info if it failed here
-// or a change was refused. Requests without a valid token are not logged: anybody could fill the disk. Of those that the
-// cluster cannot answer now, one a second is: shops may report thousands of orders.
+// or a change was refused. Requests without a valid token are not logged: anybody could fill the disk. Of those that
+// the cluster cannot answer now, one a second is: shops may report thousands of orders.
 func (s *service) answered(w *boundedWriter, began time.Time) {
 	s.metrics.observe(w, began)
 	level := slog.LevelDebug
@@ -55,7 +55,8 @@ func (s *service) answered(w *boundedWriter, began time.Time) {
 		level = slog.LevelDebug
 	}
 	if id := w.Header().Get("X-Request-Id"); id != "" {
-		s.Logger.Log(context.Background(), level, "request", "request", id, "operation", w.request, "status", cmp.Or(w.status, http.StatusOK), "took", time.Since(began))
+		s.Logger.Log(context.Background(), level, "request", "request", id, "operation", w.request,
+			"status", cmp.Or(w.status, http.StatusOK), "took", time.Since(began))
 	}
 }
 

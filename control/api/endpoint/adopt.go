@@ -12,10 +12,13 @@ import (
 	"suodi/raftstore"
 )
 
-var (
-	ErrCannotAdopt = Problem(http.StatusForbidden, "you cannot adopt this, because you cannot change all of its links or see their figures; ask an owner")
-	ErrPausedPage  = Problem(http.StatusNotFound, "this page is no longer shared for now; it is paused until somebody resumes it; ask the team that it comes from")
-)
+// ErrCannotAdopt refuses to make somebody the author of what they could not have made.
+var ErrCannotAdopt = Problem(http.StatusForbidden,
+	"you cannot adopt this, because you cannot change all of its links or see their figures; ask an owner")
+
+// ErrPausedPage is the answer to the readers of a page whose authors have lost their rights.
+var ErrPausedPage = Problem(http.StatusNotFound,
+	"this page is no longer shared for now; it is paused until somebody resumes it; ask the team that it comes from")
 
 // CampaignPlaceBody is a campaign's place as the API returns it.
 type CampaignPlaceBody struct {
@@ -24,6 +27,7 @@ type CampaignPlaceBody struct {
 	Partial bool   `json:"partial,omitempty" doc:"Only the links there that its creator could change count."`
 }
 
+// ShowPlace returns the place of a campaign that reaches some links.
 func ShowPlace(reach *auth.Reach) CampaignPlaceBody {
 	bounds := reach.Bounds()
 	return CampaignPlaceBody{Domain: bounds.Domain, Space: bounds.Space, Partial: !reach.Contains(bounds)}
@@ -36,7 +40,7 @@ type mandated[T any] interface {
 	Mandate() state.Mandate
 }
 
-// MandateStatus is such an object with the verdict on its mandate.
+// MandateStatus is an object that acts later, with the verdict on its mandate.
 type MandateStatus[T any] struct {
 	Object   *T
 	name     string
@@ -46,6 +50,7 @@ type MandateStatus[T any] struct {
 // GetName returns the object's name, by which lists are paged.
 func (j MandateStatus[T]) GetName() string { return j.name }
 
+// CheckMandate returns an object with whether its authors still have the rights that it needs.
 func CheckMandate[T any, M mandated[T]](mandates *state.Mandates, object M) (*MandateStatus[T], error) {
 	holds, err := mandates.Holds(object.Mandate())
 	if err != nil {
@@ -54,6 +59,7 @@ func CheckMandate[T any, M mandated[T]](mandates *state.Mandates, object M) (*Ma
 	return &MandateStatus[T]{Object: object, name: object.GetName(), Orphaned: !holds}, nil
 }
 
+// CheckMandates is CheckMandate for each of some objects.
 func CheckMandates[T any, M mandated[T]](mandates *state.Mandates, objects []T) ([]MandateStatus[T], error) {
 	all := make([]MandateStatus[T], len(objects))
 	for i := range objects {
@@ -85,20 +91,22 @@ type adoptInput struct {
 func AdoptOne[Shown any](
 	s *Core,
 	check func(ctx context.Context, r raftstore.Reader, name string) ([]*statepb.Adopt, error),
-	get func(context.Context, *NamePath) (*Output[Shown], error),
+	get GetFunc[Shown],
 ) func(context.Context, *adoptInput) (*Output[Shown], error) {
 	return func(ctx context.Context, in *adoptInput) (*Output[Shown], error) {
 		build := func() (operations []*statepb.Operation, err error) {
 			err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 				adoptions, err := check(ctx, r, in.Name)
 				for _, adopt := range adoptions {
-					operations = append(operations, &statepb.Operation{Operation: &statepb.Operation_Adopt{Adopt: adopt}})
+					operation := &statepb.Operation{Operation: &statepb.Operation_Adopt{Adopt: adopt}}
+					operations = append(operations, operation)
 				}
 				return err
 			})
 			return operations, err
 		}
-		result, err := s.ProposeFor(ctx, NewRequest(in.WriteInput, http.StatusOK, CallerOf(ctx).operation, in.Name), 0, build)
+		request := NewRequest(in.WriteInput, http.StatusOK, CallerOf(ctx).operation, in.Name)
+		result, err := s.ProposeFor(ctx, request, 0, build)
 		if err != nil {
 			return nil, err
 		}

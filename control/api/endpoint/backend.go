@@ -6,11 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	"suodi/control/cluster"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
-
-	"suodi/control/cluster"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -61,18 +60,20 @@ func (g guardedBackend) Propose(ctx context.Context, command *statepb.Command) (
 
 // ProposeOn adds the caller to a command, and records in it that the request may have changed
 // something.
-func (g guardedBackend) ProposeOn(ctx context.Context, catalog []byte, command *statepb.Command) (*statepb.Result, error) {
+func (g guardedBackend) ProposeOn(
+	ctx context.Context, catalog []byte, command *statepb.Command,
+) (*statepb.Result, error) {
 	c := CallerOf(ctx)
 	if c.hash != nil || c.id == GuestID {
 		command.Token = c.hash
-		command.Origin = &statepb.Origin{Token: c.name, Address: c.address.String(), Request: c.request, Operation: c.operation}
+		command.Origin = c.AuditOrigin()
 	}
 	if c.dryRun {
 		return g.dryRun(ctx, command)
 	}
 	result, err := g.Backend.ProposeOn(ctx, catalog, command)
-	if c.changed != nil && (err == nil || errors.Is(err, raftstore.ErrOutcomeUnknown)) {
-		c.changed.Store(true)
+	if err == nil || errors.Is(err, raftstore.ErrOutcomeUnknown) {
+		c.noteChange()
 	}
 	return result, err
 }
@@ -142,11 +143,6 @@ func (s *Core) ReadAsAsked(stale string) ReadFunc {
 		return s.Backend.ReadLocal
 	}
 	return s.Backend.ReadLatest
-}
-
-// LocalThenLatest returns the ways to read something that is nearly always there already, but may be new.
-func (s *Core) LocalThenLatest() []ReadFunc {
-	return []ReadFunc{s.Backend.ReadLocal, s.Backend.ReadLatest}
 }
 
 // IsValid reports whether the token with a hash is valid, and the user or token that it depends on.

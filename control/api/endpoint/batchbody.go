@@ -9,6 +9,13 @@ import (
 	"suodi/control/lib/shape"
 )
 
+const (
+	// MaxBatchBody is the size of a batch of links at most, in bytes.
+	MaxBatchBody = 8 << 20
+	// maxBatchRows is how many links a batch may have. The schema of its body says so, too.
+	maxBatchRows = 10_000
+)
+
 // SentBatch is the body of a batch, with its rows set aside: decoded all at once, they could take a
 // hundred times their size.
 type SentBatch struct {
@@ -68,7 +75,3 @@ func sortedRows(text string) string {
 	}
 	return batchOf(rows)
 }
-
-const MaxBatchBody = 8 << 20 // bytes
-
-const maxBatchRows = 10_000 // as in the schema of batchInput

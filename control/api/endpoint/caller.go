@@ -11,27 +11,28 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/access/signin"
 	"suodi/control/state"
+	"suodi/control/state/statepb"
 )
 
-// GuestID is in records who made a link, or reported one, without signing in.
+// GuestID is the id in records of those who made a link, or reported one, without signing in.
 const GuestID = "guest"
 
 // Caller is the client that sent a request.
 type Caller struct {
 	principal
-	address   netip.Addr // of the client, as trusted proxies name it
-	peer      netip.Addr // that connected: the same, or that of a proxy
-	request   string     // the request's id
-	operation string     // of the API, set once the request is routed
-	// changed is set when the request has changed something, or may have.
+	address   netip.Addr
+	peer      netip.Addr
+	request   string
+	operation string
+	agent     string
+	cookie    Cookie
+	origin    string
+	chinese   bool
+	browser   bool
+	dryRun    bool
+	// All copies of a request's caller share these two. They are nil in work that no request has asked for.
 	changed *atomic.Bool
-	agent   string       // User-Agent
-	cookie  Cookie       // that holds a session
-	chinese bool         // the client prefers Chinese to English
-	origin  string       // scheme and host that the client uses for this server
-	browser bool         // a page in a browser sent the request
-	secret  *atomic.Bool // the response has a secret beside texts that visitors choose, so its length must not depend on them
-	dryRun  bool         // nothing may be changed: see WriteInput
+	secret  *atomic.Bool
 }
 
 type callerKey struct{}
@@ -98,6 +99,15 @@ func (c Caller) MarkSecret() {
 // GetsSecret reports whether MarkSecret was called for the request.
 func (c Caller) GetsSecret() bool { return c.secret != nil && c.secret.Load() }
 
+// noteChange records that the request has changed something, or may have.
+func (c Caller) noteChange() {
+	if c.changed != nil {
+		c.changed.Store(true)
+	}
+}
+
+func (c Caller) mayHaveChanged() bool { return c.changed != nil && c.changed.Load() }
+
 // Actor returns the id of the user, or of the service's token, that sent a request.
 func Actor(ctx context.Context) string { return CallerOf(ctx).id }
 
@@ -107,7 +117,8 @@ func (c Caller) SeesClicks() bool {
 }
 
 // ErrNoClicks refuses an order by which somebody would learn figures that they may not see.
-var ErrNoClicks = Problem(http.StatusForbidden, "your role does not let you see clicks, so you cannot sort links by them; leave out the sort parameter")
+var ErrNoClicks = Problem(http.StatusForbidden,
+	"your role does not let you see clicks, so you cannot sort links by them; leave out the sort parameter")
 
 // requestID is what clients may send as X-Request-Id.
 var requestID = regexp.MustCompile(`^[0-9A-Za-z._-]{1,64}$`)
@@ -138,6 +149,11 @@ func (c Caller) openedWith() []byte {
 		return c.session.GetSession().GetToken()
 	}
 	return c.hash
+}
+
+// AuditOrigin returns what the audit log records of the request.
+func (c Caller) AuditOrigin() *statepb.Origin {
+	return &statepb.Origin{Token: c.name, Address: c.address.String(), Request: c.request, Operation: c.operation}
 }
 
 // Address returns the client's address, as trusted proxies name it.

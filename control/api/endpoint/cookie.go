@@ -24,6 +24,7 @@ func cookieOf(r *http.Request) Cookie {
 	return c
 }
 
+// With returns the cookie with a value, for as long as life.
 func (c Cookie) With(value string, life time.Duration) http.Cookie {
 	return http.Cookie{
 		Name: c.Name, Value: value, Path: "/", MaxAge: int(life / time.Second),
@@ -31,10 +32,12 @@ func (c Cookie) With(value string, life time.Duration) http.Cookie {
 	}
 }
 
+// AttemptCookie returns the cookie that ties a provider's answer to the browser that asked for it.
 func (c Caller) AttemptCookie() Cookie {
 	return Cookie{strings.Replace(c.cookie.Name, "session", "attempt", 1), c.cookie.secure}
 }
 
+// NoticeCookie returns the cookie that tells the sign-in page why a provider's user was not let in.
 func (c Caller) NoticeCookie() Cookie {
 	return Cookie{strings.Replace(c.cookie.Name, "session", "notice", 1), c.cookie.secure}
 }

@@ -10,7 +10,6 @@ import (
 	"suodi/control/lib/country"
 	"suodi/control/state/catalog"
 	"suodi/control/state/search"
-
 	"suodi/raftstore"
 )
 

@@ -15,10 +15,11 @@ var guestRate = auth.Rate{PerSecond: 10.0 / 3600, Burst: 10}
 
 // LimitGuest refuses a request that was sent too often from an address.
 func (s *Core) LimitGuest(c Caller) error {
-	a := s.guestLimits.Take(c.operation+" "+auth.Network(c.address).String(), guestRate, time.Now())
-	if a.OK {
+	allowance := s.guestLimits.Take(c.operation+" "+auth.Network(c.address).String(), guestRate, time.Now())
+	if allowance.OK {
 		return nil
 	}
-	return huma.ErrorWithHeaders(Problem(http.StatusTooManyRequests, "too many requests from your address; wait "+Seconds(a.Retry)+" s"),
-		http.Header{"Retry-After": {Seconds(a.Retry)}})
+	wait := Seconds(allowance.Retry)
+	problem := Problem(http.StatusTooManyRequests, "too many requests from your address; wait "+wait+" s")
+	return huma.ErrorWithHeaders(problem, http.Header{"Retry-After": {wait}})
 }

@@ -3,7 +3,6 @@ package endpoint
 import (
 	"encoding/json"
 	"errors"
-	"io"
 	"unicode/utf16"
 	"unicode/utf8"
 
@@ -60,6 +59,6 @@ func escaped(data []byte) (r rune) {
 
 // Formats reads and writes JSON alone.
 func Formats() map[string]huma.Format {
-	format := huma.Format{Marshal: func(w io.Writer, v any) error { return huma.DefaultJSONFormat.Marshal(w, v) }, Unmarshal: readJSON}
+	format := huma.Format{Marshal: huma.DefaultJSONFormat.Marshal, Unmarshal: readJSON}
 	return map[string]huma.Format{"application/json": format, "json": format}
 }

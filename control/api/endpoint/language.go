@@ -30,7 +30,8 @@ func ReadsChinese(header string) bool {
 
 // technical matches what helps only programs: which operation to call, and names of fields. Quoted values come
 // first, so that they stay as they are.
-var technical = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|(?:; ?|；|\? ?|？)(?:GET|POST|PUT|PATCH|DELETE) [^;；"]*|\b[a-z]+(?:_[a-z]+)+\b`)
+var technical = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|(?:; ?|；|\? ?|？)(?:GET|POST|PUT|PATCH|DELETE) [^;；"]*` +
+	`|\b[a-z]+(?:_[a-z]+)+\b`)
 
 // InConsole reports whether a person reads the answers: in a browser, the page of a signed link and the example have no
 // session.
@@ -92,7 +93,8 @@ func ModelToReader(ctx context.Context, model *huma.ErrorModel) *huma.ErrorModel
 		detail := *e
 		detail.Message = ToReader(ctx, e.Message)
 		translated.Errors = append(translated.Errors, &detail)
-		if field, ofBody := strings.CutPrefix(e.Location, "body."); ofBody && field != "" && strings.Contains(model.Detail, field) {
+		field, ofBody := strings.CutPrefix(e.Location, "body.")
+		if ofBody && field != "" && strings.Contains(model.Detail, field) {
 			name := chinese.Label(field, c.chinese)
 			if name[len(name)-1] < 0x80 || !c.chinese {
 				name += " "

@@ -20,12 +20,14 @@ type NamePath struct {
 	Name string `path:"name" pattern:"^[a-z][a-z0-9_-]{0,62}$" doc:"Name of the {one}: lower-case letters, digits, - and _, starting with a letter."`
 }
 
+// DeleteInput is a request to delete a named object.
 type DeleteInput struct {
 	NamePath
 	WriteInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the {one}'s current ETag."`
 }
 
+// PutInput is a request to create or replace a named object.
 type PutInput[Fields any] struct {
 	NamePath
 	WriteInput
@@ -45,17 +47,35 @@ type Changed struct {
 
 func (c Changed) revision() link.Revision { return c.Revision }
 
-func ChangedOf(names map[string]string, m interface {
+// Stamped is a stored object that records when and by whom it was changed.
+type Stamped interface {
 	GetCreatedAt() int64
 	GetUpdatedAt() int64
 	GetUpdatedBy() string
-}, revision link.Revision,
-) Changed {
-	return Changed{time.Unix(0, m.GetCreatedAt()).UTC(), time.Unix(0, m.GetUpdatedAt()).UTC(), m.GetUpdatedBy(), names[m.GetUpdatedBy()], revision}
+}
+
+// ChangedOf returns the stamps of an object at a revision. Names has those of users and tokens, by their ids.
+func ChangedOf(names map[string]string, object Stamped, revision link.Revision) Changed {
+	return Changed{
+		CreatedAt: Time(object.GetCreatedAt()),
+		UpdatedAt: Time(object.GetUpdatedAt()),
+		UpdatedBy: object.GetUpdatedBy(),
+		Updater:   names[object.GetUpdatedBy()],
+		Revision:  revision,
+	}
 }
 
 // ShowFunc converts a stored object to what the API returns.
 type ShowFunc[Stored, Shown any] func(*catalog.View, *Stored) (Shown, error)
+
+// GetFunc is the handler that answers with one object.
+type GetFunc[Shown any] = func(context.Context, *NamePath) (*Output[Shown], error)
+
+// CheckFunc checks the fields of a request, and returns the operation that stores them if the object still has the
+// expected revision. Nil expects none in particular.
+type CheckFunc[Fields any] = func(
+	ctx context.Context, in *PutInput[Fields], expected *feedpb.Revision,
+) (*statepb.Operation, error)
 
 // ListAll answers with all objects, in the field of the answer that in returns.
 func ListAll[Out, Stored, Shown any](
@@ -69,14 +89,17 @@ func ListAll[Out, Stored, Shown any](
 				return err
 			}
 			stored, err := all(r)
-			for i := range stored {
-				if err == nil {
-					var one Shown
-					one, err = show(view, &stored[i])
-					shown = append(shown, one)
-				}
+			if err != nil {
+				return err
 			}
-			return err
+			for i := range stored {
+				one, err := show(view, &stored[i])
+				if err != nil {
+					return err
+				}
+				shown = append(shown, one)
+			}
+			return nil
 		})
 		if err != nil {
 			return nil, err
@@ -95,7 +118,10 @@ type ObjectPage struct {
 // ListPage is ListAll for kinds of which there may be many: it reads only those of a page. Page returns
 // objects by name: those after the name after, and no more than limit. In also returns the field next_cursor.
 func ListPage[Out, Shown any, Stored interface{ GetName() string }](
-	s *Core, page func(r raftstore.Reader, after string, limit int) ([]Stored, error), show ShowFunc[Stored, Shown], in func(*Out) (*[]Shown, *string),
+	s *Core,
+	page func(r raftstore.Reader, after string, limit int) ([]Stored, error),
+	show ShowFunc[Stored, Shown],
+	in func(*Out) (*[]Shown, *string),
 ) func(context.Context, *ObjectPage) (*Out, error) {
 	return func(ctx context.Context, query *ObjectPage) (*Out, error) {
 		after, err := hex.DecodeString(query.Cursor)
@@ -135,12 +161,13 @@ func GetOne[Stored any, Shown interface{ revision() link.Revision }](
 				return err
 			}
 			stored, err := find(r, in.Name)
-			if err == nil && stored == nil {
-				err = Problem(http.StatusNotFound, "there is no "+called+" "+in.Name)
+			if err != nil {
+				return err
 			}
-			if err == nil {
-				shown, err = show(view, stored)
+			if stored == nil {
+				return Problem(http.StatusNotFound, "there is no "+called+" "+in.Name)
 			}
+			shown, err = show(view, stored)
 			return err
 		})
 		if err != nil {
@@ -153,18 +180,19 @@ func GetOne[Stored any, Shown interface{ revision() link.Revision }](
 // PutOne makes the change that check returns, and answers with what get does. Route identifies requests
 // with an idempotency key.
 func PutOne[Fields, Shown any](
-	s *Core, route string, check func(context.Context, *PutInput[Fields], *feedpb.Revision) (*statepb.Operation, error),
-	get func(context.Context, *NamePath) (*Output[Shown], error),
+	s *Core, route string, check CheckFunc[Fields],
+	get GetFunc[Shown],
 ) func(context.Context, *PutInput[Fields]) (*Output[Shown], error) {
 	return func(ctx context.Context, in *PutInput[Fields]) (*Output[Shown], error) {
-		return replace(ctx, s, NewRequest(in.WriteInput, http.StatusOK, route, in.Name, in.IfMatch, string(in.RawBody)), in, check, get)
+		request := NewRequest(in.WriteInput, http.StatusOK, route, in.Name, in.IfMatch, string(in.RawBody))
+		return replace(ctx, s, request, in, check, get)
 	}
 }
 
 // replace does what PutOne describes for one request.
 func replace[Fields, Shown any](
 	ctx context.Context, s *Core, r *Request, in *PutInput[Fields],
-	check func(context.Context, *PutInput[Fields], *feedpb.Revision) (*statepb.Operation, error), get func(context.Context, *NamePath) (*Output[Shown], error),
+	check CheckFunc[Fields], get GetFunc[Shown],
 ) (*Output[Shown], error) {
 	expected, err := IfMatch(in.IfMatch)
 	if err != nil {
@@ -186,17 +214,15 @@ func replace[Fields, Shown any](
 }
 
 // DeleteOne makes the change that remove returns. Route is as for PutOne.
-func DeleteOne(s *Core, route string, remove func(name string, expected *feedpb.Revision) *statepb.Operation) func(context.Context, *DeleteInput) (*ChangeResult, error) {
+func DeleteOne(
+	s *Core, route string, remove func(name string, expected *feedpb.Revision) *statepb.Operation,
+) func(context.Context, *DeleteInput) (*ChangeResult, error) {
 	return func(ctx context.Context, in *DeleteInput) (*ChangeResult, error) {
 		expected, err := IfMatch(in.IfMatch)
 		if err != nil {
 			return nil, err
 		}
-		_, w, err := s.Change(ctx, NewRequest(in.WriteInput, http.StatusNoContent, route, in.Name, in.IfMatch), remove(in.Name, expected))
-		if err != nil {
-			return nil, err
-		}
-		w.ETag = ""
-		return &w, nil
+		request := NewRequest(in.WriteInput, http.StatusNoContent, route, in.Name, in.IfMatch)
+		return s.ChangeWithoutBody(ctx, request, remove(in.Name, expected))
 	}
 }

@@ -26,7 +26,10 @@ func NameObjects(spec *huma.OpenAPI) {
 func OperationsOf(spec *huma.OpenAPI) iter.Seq[*huma.Operation] {
 	return func(yield func(*huma.Operation) bool) {
 		for _, item := range spec.Paths {
-			for _, op := range []*huma.Operation{item.Get, item.Post, item.Put, item.Patch, item.Delete, item.Head, item.Options, item.Trace} {
+			byMethod := []*huma.Operation{
+				item.Get, item.Post, item.Put, item.Patch, item.Delete, item.Head, item.Options, item.Trace,
+			}
+			for _, op := range byMethod {
 				if op != nil && !yield(op) {
 					return
 				}
@@ -58,6 +61,7 @@ func TextOf(what string, kinds ...string) map[string]*huma.Response {
 	return ContentOf(what, huma.Schema{Type: huma.TypeString}, kinds)
 }
 
+// ContentOf describes an answer that has a schema, in one of some media types.
 func ContentOf(what string, schema huma.Schema, kinds []string) map[string]*huma.Response {
 	content := map[string]*huma.MediaType{}
 	for _, kind := range kinds {
@@ -70,32 +74,38 @@ func ContentOf(what string, schema huma.Schema, kinds []string) map[string]*huma
 // program can send back what it got. Those that it cannot change are ignored; KeepFixed refuses other
 // values for some of them.
 func AcceptShown(spec *huma.OpenAPI) {
-	content := func(media map[string]*huma.MediaType) *huma.Schema {
-		if json := media["application/json"]; json != nil && json.Schema.Ref != "" {
-			return spec.Components.Schemas.SchemaFromRef(json.Schema.Ref)
-		}
-		return nil
-	}
 	for _, item := range spec.Paths {
 		if item.Get == nil {
 			continue
 		}
-		shown := content(item.Get.Responses["200"].Content)
+		shown := objectIn(spec, item.Get.Responses["200"].Content)
 		for _, op := range []*huma.Operation{item.Put, item.Patch} {
-			if op == nil || op.RequestBody == nil || shown == nil {
-				continue
+			if op != nil && op.RequestBody != nil {
+				addReadOnly(objectIn(spec, op.RequestBody.Content), shown)
 			}
-			asked := content(op.RequestBody.Content)
-			if asked == nil || asked == shown {
-				continue
-			}
-			for name, schema := range shown.Properties {
-				if asked.Properties[name] == nil {
-					asked.Properties[name] = OrNull(schema)
-					asked.Properties[name].ReadOnly = true
-				}
-			}
-			asked.PrecomputeMessages()
 		}
 	}
+}
+
+// objectIn returns the named schema of a body in JSON, or nil if it has none.
+func objectIn(spec *huma.OpenAPI, content map[string]*huma.MediaType) *huma.Schema {
+	json := content["application/json"]
+	if json == nil || json.Schema.Ref == "" {
+		return nil
+	}
+	return spec.Components.Schemas.SchemaFromRef(json.Schema.Ref)
+}
+
+// addReadOnly gives the schema of a request those fields of an answer that it lacks. Either may be nil.
+func addReadOnly(asked, shown *huma.Schema) {
+	if asked == nil || shown == nil || asked == shown {
+		return
+	}
+	for name, schema := range shown.Properties {
+		if asked.Properties[name] == nil {
+			asked.Properties[name] = OrNull(schema)
+			asked.Properties[name].ReadOnly = true
+		}
+	}
+	asked.PrecomputeMessages()
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
@@ -59,11 +58,11 @@ func PatchObject[Fields, Shown any](
 		}
 		r.First = try * (UpdateTries + 1)
 		out, err := put(merged, want)
-		refused := (*state.RefusedError)(nil)
-		if want != match && try < UpdateTries && errors.As(err, &refused) && refused.Refusal == statepb.Refusal_REFUSAL_CHANGED {
-			continue
+		refused, isRefused := errors.AsType[*state.RefusedError](err)
+		changedMeanwhile := isRefused && refused.Refusal == statepb.Refusal_REFUSAL_CHANGED
+		if !changedMeanwhile || want == match || try == UpdateTries {
+			return out, err
 		}
-		return out, err
 	}
 }
 
@@ -77,15 +76,17 @@ type patchInput[Fields any] struct {
 
 // PatchOne changes some fields of an object that PutOne replaces.
 func PatchOne[Fields, Shown any](
-	s *Core, route string, check func(context.Context, *PutInput[Fields], *feedpb.Revision) (*statepb.Operation, error),
-	get func(context.Context, *NamePath) (*Output[Shown], error), fields func(*Shown) Fields,
+	s *Core, route string, check CheckFunc[Fields],
+	get GetFunc[Shown], fields func(*Shown) Fields,
 ) func(context.Context, *patchInput[Fields]) (*Output[Shown], error) {
 	return func(ctx context.Context, in *patchInput[Fields]) (*Output[Shown], error) {
 		r := NewRequest(in.WriteInput, http.StatusOK, route, in.Name, in.IfMatch, string(in.RawBody))
-		return PatchObject(r, in.IfMatch, in.Body, func() (*Output[Shown], error) { return get(ctx, &in.NamePath) }, fields,
-			func(fields Fields, match string) (*Output[Shown], error) {
-				return replace(ctx, s, r, &PutInput[Fields]{NamePath: in.NamePath, IfMatch: match, Body: fields}, check, get)
-			}, in.RawBody, "name")
+		read := func() (*Output[Shown], error) { return get(ctx, &in.NamePath) }
+		put := func(fields Fields, match string) (*Output[Shown], error) {
+			whole := &PutInput[Fields]{NamePath: in.NamePath, IfMatch: match, Body: fields}
+			return replace(ctx, s, r, whole, check, get)
+		}
+		return PatchObject(r, in.IfMatch, in.Body, read, fields, put, in.RawBody, "name")
 	}
 }
 

@@ -23,6 +23,7 @@ type refusedKind struct{ action, name, why string }
 // maxKinds is how many kinds of refused requests one record distinguishes.
 const maxKinds = 64
 
+// Note counts a caller's request that was refused for a reason.
 func (q *RefusedRequests) Note(c Caller, why string) {
 	kind := refusedKind{action: cmp.Or(c.operation, "authenticate"), name: c.id, why: why}
 	if kind.name == "" {
@@ -51,10 +52,16 @@ func (q *RefusedRequests) Take() *statepb.NoteRefused {
 	}
 	note := &statepb.NoteRefused{More: more}
 	for kind, n := range counts {
-		note.Refused = append(note.Refused, &statepb.AuditEntity{Action: kind.action, Name: kind.name, Refusal: kind.why, Count: n})
+		entity := &statepb.AuditEntity{Action: kind.action, Name: kind.name, Refusal: kind.why, Count: n}
+		note.Refused = append(note.Refused, entity)
 	}
 	slices.SortFunc(note.Refused, func(a, b *statepb.AuditEntity) int {
-		return cmp.Or(cmp.Compare(b.GetCount(), a.GetCount()), cmp.Compare(a.GetName(), b.GetName()), cmp.Compare(a.GetAction(), b.GetAction()), cmp.Compare(a.GetRefusal(), b.GetRefusal()))
+		return cmp.Or(
+			cmp.Compare(b.GetCount(), a.GetCount()),
+			cmp.Compare(a.GetName(), b.GetName()),
+			cmp.Compare(a.GetAction(), b.GetAction()),
+			cmp.Compare(a.GetRefusal(), b.GetRefusal()),
+		)
 	})
 	return note
 }

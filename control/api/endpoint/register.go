@@ -98,7 +98,9 @@ func Register[I, O any](to *Operations, op huma.Operation, handle func(context.C
 
 // RegisterEvents registers an operation that answers with server-sent events. Events has an example of each one's data,
 // by its name.
-func RegisterEvents(to *Operations, op huma.Operation, events map[string]any, stream func(context.Context, sse.Sender)) {
+func RegisterEvents(
+	to *Operations, op huma.Operation, events map[string]any, stream func(context.Context, sse.Sender),
+) {
 	to.handlers[op.OperationID] = stream
 	if to.Framework == nil {
 		return

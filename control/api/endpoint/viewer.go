@@ -16,6 +16,7 @@ type Viewer struct {
 	Given string
 }
 
+// ViewerOf returns a request's caller as a viewer.
 func ViewerOf(ctx context.Context) Viewer { return Viewer{Grant: CallerOf(ctx).grant} }
 
 // Sees returns the state with the links that the viewer sees, whoever has sent the request.

@@ -18,11 +18,12 @@ const maxSubjects = 2000
 // many requests about the same subjects at once, and should not spend most of its time waiting.
 const answerAgeFactor = 5
 
-// LongWait and ShortWait are how long requests wait for edges: when some of them send clicks
-// rarely, and when all clicks arrive within about a second anyway.
-const LongWait = time.Second
-
-const ShortWait = 50 * time.Millisecond
+const (
+	// LongWait is how long requests wait for edges when some of them send clicks rarely.
+	LongWait = time.Second
+	// ShortWait is how long they wait when all clicks arrive within about a second anyway.
+	ShortWait = 50 * time.Millisecond
+)
 
 // WaitingClicks asks edges for clicks that they have not sent yet, and caches the answers for a moment.
 type WaitingClicks struct {
