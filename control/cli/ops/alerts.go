@@ -171,29 +171,38 @@ type rule struct {
 	Annotations map[string]string `yaml:"annotations" json:"annotations"`
 }
 
-// rule returns the alert for Prometheus, with a link to the manual of the control node at an address.
-func (a alert) rule(addr string) rule {
+// rule returns the alert for Prometheus, with a link to the manual of the control node at an origin, if one is known.
+func (a alert) rule(origin string) rule {
 	section := "/manual/alerts#" + strings.ToLower(a.name)
+	annotations := map[string]string{
+		"summary": a.summary,
+		// The node of the link may be the one that is down.
+		"description": fmt.Sprintf(
+			"Run `%s`. For how to resolve it, see %s on any control node, or /usr/share/doc/suodi/manual/alerts.md.",
+			a.run, section),
+	}
+	if origin != "" {
+		annotations["runbook_url"] = origin + section
+	}
 	return rule{
 		Alert: a.name, Expr: a.when, For: a.wait,
-		Labels: map[string]string{"severity": a.severity},
-		Annotations: map[string]string{
-			"summary": a.summary,
-			// The node of the link may be the one that is down.
-			"description": fmt.Sprintf("Run `%s`. For how to resolve it, see %s on any control node, or /usr/share/doc/suodi/manual/alerts.md.", a.run, section),
-			"runbook_url": addr + section,
-		},
+		Labels:      map[string]string{"severity": a.severity},
+		Annotations: annotations,
 	}
 }
 
 func writeRules(c *command.Line) error {
+	// The rules need no cluster, so an address that other commands refuse must not keep them from being printed.
+	origin := ""
 	addr, err := c.Addr()
-	if err != nil {
-		return err
+	if err == nil {
+		origin = addr.Scheme + "://" + addr.Host
+	} else {
+		c.Say("The rules have no runbook_url: %v", err)
 	}
 	var rules []rule
 	for _, a := range alerts {
-		rules = append(rules, a.rule(addr.Scheme+"://"+addr.Host))
+		rules = append(rules, a.rule(origin))
 	}
 	groups := map[string]any{"groups": []any{map[string]any{"name": "suodi", "rules": rules}}}
 	if c.JSON {

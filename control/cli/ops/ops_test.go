@@ -179,3 +179,22 @@ func TestAdviceFitsTheError(t *testing.T) {
 		}
 	}
 }
+
+// The rules are printed whatever address the environment has, since they need no cluster.
+func TestAlertsWithRefusedAddress(t *testing.T) {
+	t.Parallel()
+	var rules, said bytes.Buffer
+	environment := map[string]string{"SUODI_ADDR": "http://console.example:7070"}
+	getenv := func(name string) string { return environment[name] }
+	ops := Command(&command.Line{Printer: output.Printer{Stdout: &rules, Stderr: &said, Getenv: getenv}})
+	ops.SetArgs([]string{"alerts"})
+	if err := ops.ExecuteContext(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Count(rules.String(), "alert: ") != len(alerts) || strings.Contains(rules.String(), "runbook_url") {
+		t.Errorf("the rules are:\n%s", &rules)
+	}
+	if !strings.Contains(said.String(), "no runbook_url") {
+		t.Errorf("it is not said what the rules lack: %q", &said)
+	}
+}
