@@ -8,7 +8,9 @@ RUN apt-get update && apt-get install -y --no-install-recommends nodejs npm
 WORKDIR /src
 COPY . .
 RUN make build && mkdir -p /root-of/usr/bin /root-of/etc/suodi /root-of/var/lib/suodi /root-of/tmp \
-    && cp bin/suodi bin/suodi-edge /root-of/usr/bin/
+    && cp bin/suodi bin/suodi-edge /root-of/usr/bin/ \
+    && mkdir -p /root-of/usr/share/doc/suodi \
+    && .package/notices ./control/cmd/suodi ./edge/cmd/suodi-edge >/root-of/usr/share/doc/suodi/THIRD-PARTY-NOTICES
 
 FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/

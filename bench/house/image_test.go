@@ -21,7 +21,10 @@ import (
 func TestImages(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	for _, name := range []string{"suodi", "suodi-edge"} {
+	for _, name := range []string{"bin/suodi", "bin/suodi-edge", "share/doc/suodi/THIRD-PARTY-NOTICES"} {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700); err != nil {
+			t.Fatal(err)
+		}
 		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -67,13 +70,14 @@ func TestImages(t *testing.T) {
 	var described []string
 	copied := regexp.MustCompile(`cp (bin/\S+) (bin/\S+) /root-of(\S+)`).FindStringSubmatch(string(text))
 	certificates := regexp.MustCompile(`COPY --from=build (\S+) /etc/ssl/certs/\n`).FindStringSubmatch(string(text))
-	if copied == nil || certificates == nil {
-		t.Fatal("the Dockerfile does not copy the programs and certificates as it did")
+	notices := regexp.MustCompile(`\.package/notices .* >/root-of(\S+)`).FindStringSubmatch(string(text))
+	if copied == nil || certificates == nil || notices == nil {
+		t.Fatal("the Dockerfile does not copy the programs, certificates and notices as it did")
 	}
 	for _, program := range copied[1:3] {
 		described = append(described, copied[3]+filepath.Base(program))
 	}
-	described = append(described, certificates[1])
+	described = append(described, certificates[1], notices[1])
 	slices.Sort(described)
 	if !slices.Equal(files, described) {
 		t.Errorf("the image has %q, that of the Dockerfile %q", files, described)
