@@ -66,7 +66,7 @@ const (
 	cardPictureVersion  = 7 // links have the pictures of their preview cards themselves
 	kitVersion          = 7 // what was made from a template of several things is known; live codes have rules and a welcome for staff
 	spentVersion        = 7 // leases know how many of their visits have been served
-	labelsVersion       = 7 // edges know links' tags and campaigns, see labels.go; limits of rules are leased
+	labelsVersion       = 7 // edges know links' tags and campaigns, see linklabels.go; limits of rules are leased
 	customerVersion     = 7 // customers, and partners
 
 	groupPostVersion = 7 // it is known which entries of weeks were posted in which groups

@@ -3,6 +3,13 @@
 // HTTP, of clocks or of how entries are replicated. Applying is deterministic: the same
 // entries produce the same keys on every node.
 //
+// # Files
+//
+// It is one package, because subjects change each other within one entry, and the order in which they do decides the
+// stored bytes. machine.go applies an entry, and operation.go says what an operation is. Most other files begin with
+// their subject: link, visit, group, click, import, domain, campaign, sale, filter, blocklist, webhook, people,
+// mandate, audit, search or cluster.
+//
 // # Cluster version
 //
 // While a cluster is upgraded, nodes that run an older and a newer program apply the same entries

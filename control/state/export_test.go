@@ -1,7 +1,6 @@
 package state
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -11,11 +10,14 @@ import (
 	"suodi/raftstore"
 )
 
-// OperationNames returns the names of the operations that have a row, sorted.
+// OperationNames returns the names of all rows, sorted. An operation that is in two tables is there twice.
 func OperationNames() (names []string) {
-	for _, name := range slices.Sorted(maps.Keys(operations)) {
-		names = append(names, string(name))
+	for _, table := range operationTables {
+		for name := range table {
+			names = append(names, string(name))
+		}
 	}
+	slices.Sort(names)
 	return names
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"suodi/control/access/auth"
+
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/access/auth"
@@ -167,4 +169,137 @@ func (a *applier) set(k []byte, m proto.Message) error {
 // publish adds a key to this entry's delta for edges; a nil value removes the key there.
 func (a *applier) publish(bucket uint16, k, value []byte) {
 	a.entries = append(a.entries, &feedpb.Entry{Bucket: uint32(bucket), Key: k, Value: value})
+}
+
+// admit checks the command's token. The result is nil if the token is valid; if it was revoked or
+// has expired since the request was accepted, all operations are refused.
+func (a *applier) admit() (*statepb.Result, error) {
+	hash := a.command.GetToken()
+	if len(hash) == 0 {
+		return nil, nil // the control plane's own command
+	}
+	token, err := a.tokenOf(hash)
+	if err != nil {
+		return nil, err
+	}
+	if token != nil && !Expired(token, a.command.GetTime()) {
+		if admitted, err := a.admitHolder(token); admitted || err != nil {
+			return nil, err
+		}
+	}
+	refused := &statepb.Result{}
+	for _, op := range a.command.GetOperations() {
+		outcome := refuse(statepb.Refusal_REFUSAL_REVOKED, a.command.GetActor())
+		outcome.Row = op.GetCreateLink().GetRow()
+		refused.Outcomes = append(refused.Outcomes, outcome)
+	}
+	return refused, nil
+}
+
+// admitHolder sets what the holder of a valid token may do. It returns false if the token belongs to a
+// user who has left.
+func (a *applier) admitHolder(t *statepb.Token) (admitted bool, err error) {
+	opener := t // whose rights count
+	if by := t.GetSession().GetToken(); by != nil {
+		if opener, err = GetToken(a.batch, by); err != nil {
+			return false, err
+		}
+	}
+	if opener.GetUser() == "" && opener.GetSession() == nil { // a service
+		a.grant = auth.TokenGrant(nil, t.GetDomains(), opener.GetSpace()) // the API has checked its scopes
+		return true, nil
+	}
+	holder, err := HolderOf(a.batch, t, a.command.GetTime())
+	if err != nil || holder == nil {
+		return false, err
+	}
+	a.grant = holder.Grant
+	return true, nil
+}
+
+// attempt applies an operation, if it is permitted, and adds it to the audit log.
+func (a *applier) attempt(op *statepb.Operation) (*statepb.Outcome, error) {
+	row := operationOf(op)
+	if row.unaudited {
+		return a.applyPermitted(row, op)
+	}
+	if len(a.audit.Entities) >= maxEntities { // only counted
+		outcome, err := a.applyPermitted(row, op)
+		a.count(outcome)
+		return outcome, err
+	}
+	touched := row.about(op)
+	var c change
+	var err error
+	if !row.creates {
+		if c.before, err = a.snapshot(touched); err != nil {
+			return nil, err
+		}
+	}
+	c.outcome, err = a.applyPermitted(row, op)
+	if err != nil || c.outcome.GetFound() {
+		return c.outcome, err
+	}
+	if row.creates {
+		if touched, err = a.created(touched, row.about(op)); err != nil {
+			return nil, err
+		}
+	}
+	a.count(c.outcome)
+	return c.outcome, a.note(op, touched, c)
+}
+
+// applyPermitted applies an operation if it is within the token's domains and touches nothing that
+// belongs to another declaration.
+func (a *applier) applyPermitted(row *operation, op *statepb.Operation) (*statepb.Outcome, error) {
+	if outcome := a.checkDomains(row, op); outcome != nil {
+		return outcome, nil
+	}
+	if outcome, err := a.checkReach(row, op); outcome != nil || err != nil {
+		return outcome, err
+	}
+	if outcome, err := a.checkOwner(row, op); outcome != nil || err != nil {
+		return outcome, err
+	}
+	outcome, err := row.apply(a, op)
+	if err != nil {
+		return nil, err
+	}
+	return outcome, a.recordOwner(row, op, outcome)
+}
+
+// checkDomains refuses an operation outside the domains that the token is limited to; nil is no
+// refusal.
+func (a *applier) checkDomains(row *operation, op *statepb.Operation) *statepb.Outcome {
+	allowed := a.grant.Domains
+	if len(allowed) == 0 || row.people && (a.grant.Person || a.grant.Manage != nil) {
+		return nil
+	}
+	for _, domain := range row.domainsOf(op) {
+		if !slices.Contains(allowed, domain) {
+			return refuse(statepb.Refusal_REFUSAL_FORBIDDEN, domain)
+		}
+	}
+	return nil
+}
+
+// setPlain writes a message without a revision.
+func (a *applier) setPlain(k []byte, m proto.Message) error {
+	value, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+	if err == nil {
+		a.batch.Set(k, value)
+	}
+	return err
+}
+
+// getPlain reads what setPlain wrote.
+func getPlain(r raftstore.Reader, k []byte, m proto.Message) (found bool, err error) {
+	value, found, err := r.Get(k)
+	if err != nil || !found {
+		return false, err
+	}
+	if err := proto.Unmarshal(value, m); err != nil {
+		return false, fmt.Errorf("state key %q: %w", k, err)
+	}
+	return true, nil
 }

@@ -1,8 +1,11 @@
 package state
 
 import (
+	"maps"
 	"slices"
 	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
@@ -14,15 +17,15 @@ import (
 //
 //  1. write its message in control/state/statepb/state.proto, and a line in the oneof
 //     "operation" there; run `make generate`;
-//  2. write the method of applier that applies it, and add a row to operations. Its version is
-//     the next cluster version, or the latest one if that has not been released, with a line in
+//  2. write the method of applier that applies it, and add a row to its subject's table, such as linkOperations.
+//     Its version is the next cluster version, or the latest one if that has not been released, with a line in
 //     clusterversion.go: proposed any earlier, it halts nodes that do not know it;
-//  3. propose it: from a handler in control/api, or from the leader's work in control/leader;
+//  3. propose it: from a handler in control/feature, or from the leader's work in control/leader;
 //  4. name it in Chinese in control/console/web/src/pages/fleet/operations.ts; without that the
 //     audit page shows it in English.
 //
 // For an object that is stored and deleted as a whole under a name, kind has the methods and the rows:
-// template.go is an example.
+// linktemplate.go is an example.
 //
 // Nodes of two versions must apply an entry alike: a change to apply, to the audit columns or to
 // what an operation touches changes what is stored.
@@ -58,6 +61,26 @@ type operation struct {
 	changesChain bool // it may change which filters edges run
 	// background: its commands have an entry of their own, one at a time, and do not delay others.
 	background bool
+}
+
+// operationTable has rows for operations of state.proto, by their names there.
+type operationTable = map[protoreflect.Name]*operation
+
+// operationTables are the tables of all subjects. A test holds that each operation is in exactly one.
+var operationTables = []operationTable{
+	linkOperations, groupOperations, clickOperations, importOperations, domainOperations, campaignOperations,
+	saleOperations, filterOperations, webhookOperations, peopleOperations, clusterOperations,
+}
+
+// operations has a row for every operation.
+var operations = joinTables(operationTables)
+
+func joinTables(tables []operationTable) operationTable {
+	all := operationTable{}
+	for _, table := range tables {
+		maps.Copy(all, table)
+	}
+	return all
 }
 
 // call returns an apply function, given the getter of an operation's message and the method that

@@ -2,7 +2,6 @@ package state
 
 import (
 	"bytes"
-	"fmt"
 
 	"google.golang.org/protobuf/proto"
 
@@ -13,27 +12,6 @@ import (
 var clusterKey = key(prefixCluster, []byte{'c'})
 
 func memberKey(id string) []byte { return key(prefixCluster, []byte{'m'}, []byte(id)) }
-
-// setPlain writes a message without a revision.
-func (a *applier) setPlain(k []byte, m proto.Message) error {
-	value, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
-	if err == nil {
-		a.batch.Set(k, value)
-	}
-	return err
-}
-
-// getPlain reads what setPlain wrote.
-func getPlain(r raftstore.Reader, k []byte, m proto.Message) (found bool, err error) {
-	value, found, err := r.Get(k)
-	if err != nil || !found {
-		return false, err
-	}
-	if err := proto.Unmarshal(value, m); err != nil {
-		return false, fmt.Errorf("state key %q: %w", k, err)
-	}
-	return true, nil
-}
 
 // putMember stores a node, or its new address. A node with a new data directory has lost its votes,
 // and must not join under its old id.
