@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"suodi/control/feature/stats/report"
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/raftstore"
 )
@@ -31,10 +32,8 @@ func (s *Server) keepRows(ctx context.Context, before clicks.Day) error {
 
 // keepDetails keeps this node's details of clicks until ctx ends.
 func (s *Server) keepDetails(ctx context.Context) {
-	look := time.NewTicker(keepDetailsEvery)
-	defer look.Stop()
 	fetched, wait := time.Time{}, keepDetailsEvery
-	for {
+	repeat.NowAndEvery(ctx, keepDetailsEvery, func() {
 		today, _ := clicks.DayOf(s.node.Now().UTC())
 		if err := s.keepRows(ctx, today-openDays); err != nil && ctx.Err() == nil {
 			s.config.Logger.Warn("cannot store click details, retrying", "part", "clicks", "error", err)
@@ -45,10 +44,5 @@ func (s *Server) keepDetails(ctx context.Context) {
 			}
 			fetched, wait = time.Now(), min(2*wait, fetchDetailsEvery)
 		}
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }

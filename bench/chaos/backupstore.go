@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // verifyPause is the time between two attempts to restore a backup, each of which takes a processor for a while.
@@ -66,7 +68,7 @@ func (k *kit) checkStoreRefilled(ctx context.Context, p *process, store string, 
 // awaitRestorable waits until a node says that its store has a backup, and that can be restored.
 func (k *kit) awaitRestorable(ctx context.Context, p *process, settings []string) error {
 	return eventually(ctx, func() error {
-		pause(ctx, verifyPause)
+		repeat.Sleep(ctx, verifyPause)
 		metrics, err := p.probe(ctx, "/metrics")
 		if err != nil {
 			return err

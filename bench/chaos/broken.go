@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // maxLines is how many lines a control node may log from when its disk broke until it ends.
@@ -86,7 +88,7 @@ func (k *kit) freeze(ctx context.Context, p *process, r *rand.Rand) error {
 	defer p.endFault()
 	p.signal(syscall.SIGSTOP)
 	defer p.signal(syscall.SIGCONT)
-	pause(ctx, 3*time.Second+time.Duration(r.IntN(3000))*time.Millisecond)
+	repeat.Sleep(ctx, 3*time.Second+time.Duration(r.IntN(3000))*time.Millisecond)
 	slug := fmt.Sprintf("frozen-%d", sequence.Add(1))
 	if got := k.do(ctx, operation{Client: k.config.Clients, Key: slug, Kind: create, URL: "https://www.example.org/" + slug}, r.IntN(3)); got != done {
 		return fmt.Errorf("create %s while %s is frozen: %s", slug, p.host, got)
@@ -98,7 +100,7 @@ func (k *kit) freeze(ctx context.Context, p *process, r *rand.Rand) error {
 			if err == nil && answer.Status == 302 {
 				break
 			}
-			if time.Now().After(deadline) || !pause(ctx, 50*time.Millisecond) {
+			if time.Now().After(deadline) || !repeat.Sleep(ctx, 50*time.Millisecond) {
 				return fmt.Errorf("edge %s did not receive /%s while %s is frozen: status %d: %w", edge.host, slug, p.host, statusOf(answer), err)
 			}
 		}

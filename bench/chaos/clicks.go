@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"suodi/bench"
+	"suodi/control/lib/repeat"
 )
 
 const propClicks = "every click counts once"
@@ -49,7 +50,7 @@ func (k *kit) judgeClicks(ctx context.Context) {
 		if got, failed = k.countClicks(ctx); failed == nil {
 			counted = got
 		}
-		if time.Now().After(deadline) || !pause(ctx, 200*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 200*time.Millisecond) {
 			break
 		}
 	}

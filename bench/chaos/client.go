@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"sync/atomic"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 const (
@@ -30,7 +32,7 @@ func (k *kit) change(ctx context.Context, client int) {
 		k.changing.RLock()
 		k.do(ctx, op, r.IntN(3))
 		k.changing.RUnlock()
-		pause(ctx, clientPause)
+		repeat.Sleep(ctx, clientPause)
 	}
 }
 
@@ -72,7 +74,7 @@ func (k *kit) do(ctx context.Context, op operation, first int) outcome {
 		if err != nil || status >= 499 || status == http.StatusTooManyRequests {
 			sent = true
 			k.summary.retried()
-			pause(ctx, 20*time.Millisecond)
+			repeat.Sleep(ctx, 20*time.Millisecond)
 			continue
 		}
 		op.Outcome, op.Got, op.Status = judged(op.Kind, status), got.URL, status

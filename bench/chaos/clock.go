@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // step restarts a control node with a wrong clock, and then with the right one.
@@ -39,7 +41,7 @@ func (k *kit) jumpWhileLeading(ctx context.Context, p *process, shift time.Durat
 	if k.lead(before, p) != nil { // a busy machine; with its wrong clock, the node is refused as the leader
 		k.summary.fault("  the clock jumped before its node led")
 	}
-	pause(ctx, time.Until(jumps))
+	repeat.Sleep(ctx, time.Until(jumps))
 	return nil
 }
 
@@ -101,7 +103,7 @@ func (k *kit) loneClock(ctx context.Context, p *process, r *rand.Rand) error {
 
 // visitTimed visits an embargoed and an expiring link at an edge, until ctx ends or one is answered wrongly.
 func (k *kit) visitTimed(ctx context.Context, e *process, embargoed, expiring string) {
-	for pause(ctx, 5*visitPause) {
+	for repeat.Sleep(ctx, 5*visitPause) {
 		if answer, err := k.answer(e, embargoed); err == nil && answer.Location == lateURL(embargoed) {
 			k.violated(propClock, "%s revealed the destination of /%s", e.host, embargoed)
 			return
@@ -134,7 +136,7 @@ func (k *kit) jumpOverTrash(ctx context.Context, p *process, r *rand.Rand) error
 	if err := k.jumpWhileLeading(ctx, p, time.Duration(trashDays+r.IntN(400))*24*time.Hour); err != nil {
 		return err
 	}
-	pause(ctx, trashLook)
+	repeat.Sleep(ctx, trashLook)
 	p.kill()
 	if err := errors.Join(p.start(), k.writable(ctx)); err != nil {
 		return err
@@ -156,7 +158,7 @@ func (k *kit) inTrash(ctx context.Context, slug string) error {
 			}
 			return fmt.Errorf("%s was removed from the trash because a clock jumped", slug)
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("list the trash: status %d: %w", status, err)
 		}
 	}
@@ -170,7 +172,7 @@ func (k *kit) lead(ctx context.Context, p *process) error {
 		if leader := k.leader(ctx); leader == p {
 			return nil
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("%s did not become the leader within %s: status %d: %w", p.id, recovery, status, err)
 		}
 	}

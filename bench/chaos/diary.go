@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // diary has what each process did, for the report of a violation.
@@ -48,7 +50,7 @@ func (d *diary) since(begin time.Time) (lines []string) {
 
 // observe notes how each control node sees the cluster, until ctx ends.
 func (k *kit) observe(ctx context.Context) {
-	for pause(ctx, time.Second) {
+	for repeat.Sleep(ctx, time.Second) {
 		for _, p := range k.nodes {
 			s, err := k.statusOf(ctx, p.host)
 			text := ""

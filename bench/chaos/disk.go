@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // Hosts whose data is on a small disk of its own.
@@ -84,7 +86,7 @@ func (k *kit) awaitDiskError(ctx context.Context, p *process, want bool, do func
 		if err == nil && strings.Contains(edge.LastError, "cannot save links") == want {
 			return nil
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("edge %s: last error %q; disk error expected: %t: %w", p.host, edge.LastError, want, err)
 		}
 	}

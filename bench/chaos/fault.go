@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // fault is one kind of fault. Its function injects it and returns when it has ended; an
@@ -195,7 +197,7 @@ func (k *kit) injectAll(ctx context.Context) error {
 				k.violated(propRecovers, "after %q: %v", f.kind, err)
 			}
 			k.summary.recovered(time.Since(ended))
-			pause(ctx, time.Duration(r.IntN(400))*time.Millisecond)
+			repeat.Sleep(ctx, time.Duration(r.IntN(400))*time.Millisecond)
 		}
 	}
 }
@@ -217,7 +219,7 @@ func (k *kit) writable(ctx context.Context) error {
 
 // hold keeps a fault in place for 0.5 to 2.5 s.
 func hold(ctx context.Context, r *rand.Rand) {
-	pause(ctx, 500*time.Millisecond+time.Duration(r.IntN(2000))*time.Millisecond)
+	repeat.Sleep(ctx, 500*time.Millisecond+time.Duration(r.IntN(2000))*time.Millisecond)
 }
 
 func one(from []*process, r *rand.Rand) *process { return from[r.IntN(len(from))] }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/link"
 )
 
@@ -82,7 +83,7 @@ func (k *kit) list(ctx context.Context, host string) (map[string]string, error) 
 		}
 		status, err := k.call(ctx, host, http.MethodGet, "/v1/links?limit=500&cursor="+url.QueryEscape(cursor), "", nil, &page)
 		if err != nil || status != http.StatusOK {
-			if time.Now().Before(deadline) && pause(ctx, 200*time.Millisecond) {
+			if time.Now().Before(deadline) && repeat.Sleep(ctx, 200*time.Millisecond) {
 				continue
 			}
 			return nil, errors.Join(err, fmt.Errorf("status %d", status))
@@ -124,7 +125,7 @@ func (k *kit) judgeFollowers(ctx context.Context, links map[string]string) {
 		case time.Now().After(deadline):
 			k.violated(propEnd, "after %s:%s", recovery, wrong)
 			return
-		case !pause(ctx, 100*time.Millisecond):
+		case !repeat.Sleep(ctx, 100*time.Millisecond):
 			return
 		}
 	}
@@ -141,7 +142,7 @@ func (k *kit) judgeEdges(ctx context.Context, links map[string]string) {
 				if err == nil && (lives && answer.Status == http.StatusFound && answer.Location == want || !lives && answer.Status == http.StatusNotFound) {
 					break
 				}
-				if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+				if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 					k.violated(propEdges, "%s responded to /%s with %d (%v), but the control plane has %q", p.host, slug, statusOf(answer), err, want)
 					break
 				}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"suodi/control/client"
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/identity"
 )
 
@@ -244,7 +245,7 @@ func (k *kit) joinToken(ctx context.Context, role identity.Role, node string) (s
 			return made.Token, nil
 		}
 		last = fmt.Errorf("create a join token for %s: status %d: %w", node, status, err)
-		if !pause(ctx, 100*time.Millisecond) {
+		if !repeat.Sleep(ctx, 100*time.Millisecond) {
 			break
 		}
 	}
@@ -322,7 +323,7 @@ func (k *kit) awaitVoters(ctx context.Context) error {
 			return nil
 		case time.Now().After(deadline):
 			return fmt.Errorf("the cluster has not recovered after %s: %s", recovery, why)
-		case !pause(ctx, 200*time.Millisecond):
+		case !repeat.Sleep(ctx, 200*time.Millisecond):
 			return ctx.Err()
 		}
 	}
@@ -354,7 +355,7 @@ func (k *kit) leader(ctx context.Context) *process {
 				return p
 			}
 		}
-		if !pause(ctx, 20*time.Millisecond) {
+		if !repeat.Sleep(ctx, 20*time.Millisecond) {
 			break
 		}
 	}
@@ -379,14 +380,4 @@ func (k *kit) violated(property, format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	k.config.Say("VIOLATED: " + property + ": " + line)
 	k.summary.violate(property, line, func() []string { return k.diary.since(time.Now().Add(-recovery - 30*time.Second)) })
-}
-
-// pause waits for d; it returns false when ctx has ended first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

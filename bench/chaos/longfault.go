@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // longRun is the shortest duration of a run that includes longFaults.
@@ -89,7 +91,7 @@ func (k *kit) isolate(ctx context.Context, r *rand.Rand) error {
 			if err == nil && answer.Location == to {
 				break
 			}
-			if time.Since(begin) > isolatedMost || !pause(ctx, 200*time.Millisecond) {
+			if time.Since(begin) > isolatedMost || !repeat.Sleep(ctx, 200*time.Millisecond) {
 				return fmt.Errorf("edge %s still lacked /%s %s after %s was cut off: status %d: %w",
 					e.host, slug, time.Since(begin).Round(time.Second), p.host, statusOf(answer), err)
 			}
@@ -112,7 +114,7 @@ func (k *kit) followed(ctx context.Context, e *process) (*process, error) {
 				return p, nil
 			}
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return nil, fmt.Errorf("edge %s did not follow any node within %s: %w", e.host, recovery, err)
 		}
 	}
@@ -204,7 +206,7 @@ func (k *kit) growLog(ctx context.Context) error {
 			n++
 			continue
 		}
-		if tries++; tries > 10*len(k.nodes) || !pause(ctx, 100*time.Millisecond) {
+		if tries++; tries > 10*len(k.nodes) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("write a file for the domain: status %d: %w", status, err)
 		}
 	}
@@ -223,7 +225,7 @@ func (k *kit) removeNode(ctx context.Context, p *process) error {
 			}
 			last = fmt.Errorf("remove node %s: status %d: %w", p.id, status, err)
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return last
 		}
 	}

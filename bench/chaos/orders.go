@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"suodi/control/client"
+	"suodi/control/lib/repeat"
 )
 
 const (
@@ -26,14 +27,14 @@ type orders struct{ tried, accepted, edges atomic.Uint64 }
 // sell reports orders until ctx ends, each until it is accepted: to control nodes, and every other one to edges, as ad
 // networks and browsers do.
 func (k *kit) sell(ctx context.Context) {
-	for n := 0; pause(ctx, 100*time.Millisecond); n++ {
+	for n := 0; repeat.Sleep(ctx, 100*time.Millisecond); n++ {
 		report, accepted := k.confirm, &k.orders.accepted
 		if n%2 == 1 {
 			report, accepted = k.postBack, &k.orders.edges
 		}
 		k.orders.tried.Add(1)
 		for try := n / 2; !report(ctx, n, try); try++ {
-			if !pause(ctx, 100*time.Millisecond) {
+			if !repeat.Sleep(ctx, 100*time.Millisecond) {
 				return
 			}
 		}
@@ -78,7 +79,7 @@ func (k *kit) judgeOrders(ctx context.Context) {
 		status, err := 0, error(nil)
 		for deadline := time.Now().Add(recovery); ; {
 			status, err = k.askUntilAnswered(ctx, p, "/v1/results?"+days.Encode(), &results)
-			if err != nil || results.Now.Orders >= accepted || time.Now().After(deadline) || k.summary.had(losing) || !pause(ctx, time.Second) {
+			if err != nil || results.Now.Orders >= accepted || time.Now().After(deadline) || k.summary.had(losing) || !repeat.Sleep(ctx, time.Second) {
 				break
 			}
 		}
@@ -110,7 +111,7 @@ func (k *kit) askUntilAnswered(ctx context.Context, p *process, path string, out
 		if got != nil {
 			status = got.Status
 		}
-		if err == nil || time.Now().After(deadline) || !pause(ctx, time.Second) {
+		if err == nil || time.Now().After(deadline) || !repeat.Sleep(ctx, time.Second) {
 			return status, err
 		}
 	}

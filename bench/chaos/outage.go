@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 const propTold = "when changes or visits fail for 15 s, readiness, the status and an alert name the culprit"
@@ -55,14 +57,14 @@ func (o *outage) long() time.Time {
 // watchOutage judges each long outage once, until ctx ends. Its culprit is among the suspects.
 func (k *kit) watchOutage(ctx context.Context, what string, o *outage, suspects []*process) {
 	var judged time.Time
-	for pause(ctx, time.Second) {
+	for repeat.Sleep(ctx, time.Second) {
 		since := o.long()
 		if since.IsZero() || since.Equal(judged) {
 			continue
 		}
 		judged = since
 		err := k.hear(ctx, suspects)
-		for n := 1; n < hearings && err != nil && pause(ctx, hearingPause); n++ {
+		for n := 1; n < hearings && err != nil && repeat.Sleep(ctx, hearingPause); n++ {
 			err = k.hear(ctx, suspects)
 		}
 		switch {

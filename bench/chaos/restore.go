@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"suodi/bench"
+	"suodi/control/lib/repeat"
 )
 
 // restore replaces the cluster by an older backup. All edges, or some, are newer than the
@@ -144,7 +145,7 @@ func (k *kit) backUp(ctx context.Context, path string) error {
 	deadline := time.Now().Add(recovery)
 	for n := 0; ; n++ {
 		err := k.backUpFrom(ctx, k.nodes[n%len(k.nodes)], path)
-		if err == nil || time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if err == nil || time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return err
 		}
 	}
@@ -186,7 +187,7 @@ func (k *kit) createOutside(ctx context.Context, slug string, fields map[string]
 		if err == nil && status == http.StatusCreated {
 			return nil
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("link %s: status %d: %w", slug, status, err)
 		}
 	}
@@ -214,7 +215,7 @@ func (k *kit) awaitAnswer(ctx context.Context, e *process, slug string, right fu
 		if err == nil && right(answer) {
 			return nil
 		}
-		if time.Now().After(deadline) || !pause(ctx, 50*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("edge %s still responded to /%s with %d after %s: %w", e.host, slug, statusOf(answer), recovery, err)
 		}
 	}

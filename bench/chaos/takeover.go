@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // takeOver replaces an edge by a new process. This counts as no fault: visitors must not
@@ -39,7 +41,7 @@ func (k *kit) failTakeOver(ctx context.Context, p *process, r *rand.Rand) error 
 	if err != nil {
 		return err
 	}
-	pause(ctx, time.Duration(r.IntN(500))*time.Millisecond)
+	repeat.Sleep(ctx, time.Duration(r.IntN(500))*time.Millisecond)
 	p.kill()
 	select {
 	case <-next.ready:

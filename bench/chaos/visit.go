@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"suodi/bench"
+	"suodi/control/lib/repeat"
 )
 
 const (
@@ -43,7 +44,7 @@ func (k *kit) makeStable(ctx context.Context) error {
 		if err == nil && status == http.StatusOK {
 			break
 		}
-		if time.Now().After(deadline) || !pause(ctx, 100*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("set the trash retention: status %d: %w", status, err)
 		}
 	}
@@ -69,7 +70,7 @@ func (k *kit) awaitLinks(ctx context.Context, p *process) error {
 			n++
 			continue
 		}
-		if time.Now().After(deadline) || !pause(ctx, 20*time.Millisecond) {
+		if time.Now().After(deadline) || !repeat.Sleep(ctx, 20*time.Millisecond) {
 			return fmt.Errorf("edge %s did not receive /%s: status %d: %w", p.host, slug, statusOf(answer), err)
 		}
 	}
@@ -96,7 +97,7 @@ func (k *kit) get(p *process, path string) (*bench.Answer, error) {
 // visit visits an edge until ctx ends: links that never change and links that do.
 func (k *kit) visit(ctx context.Context, p *process) {
 	r := rand.New(rand.NewPCG(k.config.Seed, uint64(len(p.host)+int(p.host[1]))))
-	for pause(ctx, visitPause) {
+	for repeat.Sleep(ctx, visitPause) {
 		slug, to := stable(r.IntN(stableLinks))
 		if r.IntN(4) == 0 {
 			slot := r.IntN(keysAtOnce)

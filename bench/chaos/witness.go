@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // Three witnesses tell operators what is broken: readiness answers, `suodi cluster status` and alerts.
@@ -209,7 +211,7 @@ func eventually(ctx context.Context, check func() error) error {
 	deadline := time.Now().Add(recovery)
 	for {
 		err := check()
-		if err == nil || time.Now().After(deadline) || !pause(ctx, 250*time.Millisecond) {
+		if err == nil || time.Now().After(deadline) || !repeat.Sleep(ctx, 250*time.Millisecond) {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
@@ -158,7 +159,7 @@ func (c *clicker) sendUntilDone(ctx context.Context, rate float64) (counted floa
 	begun := time.Now()
 	for last, sent := begun, uint64(0); ; {
 		end := time.Now().Truncate(c.window).Add(c.window) // edges end their windows together
-		pause(ctx, time.Until(end))
+		repeat.Sleep(ctx, time.Until(end))
 		today, _ := clicks.DayOf(end.UTC())
 		n, err := c.send(ctx, today, int(end.Sub(last).Seconds()*rate))
 		if ctx.Err() != nil {

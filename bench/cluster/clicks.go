@@ -12,6 +12,7 @@ import (
 
 	"suodi/bench/report"
 	"suodi/control/client"
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 )
 
@@ -200,7 +201,7 @@ func (m *measurement) createsWithClicks(ctx context.Context) error {
 		}
 		sending.Go(func() { rates[i], failed[i] = edge.sendUntilDone(ctx, float64(m.config.ClickRate)/clickEdges) })
 	}
-	pause(ctx, m.config.Settle)
+	repeat.Sleep(ctx, m.config.Settle)
 	leader, _, err := m.nodes.leader(ctx)
 	if err == nil {
 		err = m.create(ctx, 1, "the leader, while clicks arrive", []*node{leader})

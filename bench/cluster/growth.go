@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // writerCount is how many clients make links while something else is measured.
@@ -32,13 +34,13 @@ func (m *measurement) snapshot(ctx context.Context) error {
 	defer func() { m.acked = append(m.acked, w.finish()...) }()
 	w.longestGap() // discards the time that starting took
 	for deadline := time.Now().Add(m.config.Gap); time.Now().Before(deadline) && ctx.Err() == nil; {
-		pause(ctx, 500*time.Millisecond)
+		repeat.Sleep(ctx, 500*time.Millisecond)
 		now, err := m.snapshots(ctx, leader)
 		if err != nil {
 			return err
 		}
 		if now > before {
-			pause(ctx, time.Second) // the second after it counts as well
+			repeat.Sleep(ctx, time.Second) // the second after it counts as well
 			m.result.SnapshotGap = w.longestGap().Seconds()
 			return ctx.Err()
 		}

@@ -10,6 +10,7 @@ import (
 	"suodi/bench/peer"
 	"suodi/bench/report"
 	"suodi/control/client"
+	"suodi/control/lib/repeat"
 )
 
 // Lists starts a node with many links. It adds to the report how soon they can be searched after an import
@@ -45,7 +46,7 @@ func (m *measurement) indexed(ctx context.Context) error {
 	if m.result.Indexed, err = m.listed(ctx, "after the import", n); err != nil {
 		return err
 	}
-	pause(ctx, m.config.Settle)
+	repeat.Sleep(ctx, m.config.Settle)
 	if err := n.stop(syscall.SIGTERM); err != nil {
 		return err
 	}

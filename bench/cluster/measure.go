@@ -16,6 +16,7 @@ import (
 
 	"suodi/bench/report"
 	"suodi/control/client"
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/link"
 )
 
@@ -218,7 +219,7 @@ func (m *measurement) create(ctx context.Context, clients int, way string, nodes
 	before, _ := readOtherLoad()
 	started := time.Now()
 	w := startWriters(prefix, clients, nodes...)
-	pause(ctx, m.config.Creates)
+	repeat.Sleep(ctx, m.config.Creates)
 	before.warn(m.report, fmt.Sprintf("%d through %s", clients, way))
 	m.acked = append(m.acked, w.finish()...)
 	seconds := time.Since(started).Seconds()
@@ -233,14 +234,6 @@ func (m *measurement) create(ctx context.Context, clients int, way string, nodes
 		Name: fmt.Sprintf("%d through %s", clients, way), Scenario: "clients that each create one link after another, fsync on", Rounds: []report.Round{round},
 	})
 	return ctx.Err()
-}
-
-// pause waits for d or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }
 
 // kills kills the leader repeatedly while links are made.

@@ -16,6 +16,7 @@ import (
 	"suodi/bench/peer"
 	"suodi/bench/report"
 	"suodi/control/client"
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/link"
 )
 
@@ -62,7 +63,7 @@ func (m *measurement) orders(ctx context.Context) error {
 		selling.Go(func() { s.sell(ctx, began) })
 	}
 	for ctx.Err() == nil && time.Since(began) < m.config.Creates {
-		pause(ctx, time.Second)
+		repeat.Sleep(ctx, time.Second)
 		for _, n := range m.nodes.list {
 			if usage, err := peer.UsageOf(n.cmd.Process.Pid); err == nil {
 				m.result.Memory = max(m.result.Memory, usage.Memory)
@@ -122,7 +123,7 @@ func (s *shop) sell(ctx context.Context, began time.Time) {
 		if at >= s.config.Creates || time.Since(began) > s.config.Creates {
 			return
 		}
-		pause(ctx, time.Until(began.Add(at)))
+		repeat.Sleep(ctx, time.Until(began.Add(at)))
 		if left--; left < 0 {
 			click, left = s.click(ctx), ordersPerClick
 		}

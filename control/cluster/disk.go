@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"suodi/control/cluster/peer"
+	"suodi/control/lib/repeat"
 )
 
 const (
@@ -47,16 +48,9 @@ func (n *Node) checkDisk(full bool) error {
 // watchDisk monitors the free disk space until ctx ends. A leader whose disk is full transfers
 // leadership to a voter with space. Changes are refused while too few voters have space.
 func (n *Node) watchDisk(ctx context.Context) {
-	ticker := time.NewTicker(diskCheckInterval)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, diskCheckInterval, func() {
 		n.checkDiskSpace(ctx)
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 func (n *Node) checkDiskSpace(ctx context.Context) {

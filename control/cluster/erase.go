@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/state"
 	"suodi/raftstore"
 )
@@ -25,16 +26,6 @@ const (
 // KeepLogFor sets the function that reports whether backups still need entries up to an index from this node's log.
 func (n *Node) KeepLogFor(needs func(index uint64) bool) { n.backupsNeed.Store(&needs) }
 
-// sleep waits for a time, and reports whether ctx still lasts.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
 func (n *Node) lastForgetting() (index uint64, err error) {
 	err = n.View(func(v *raftstore.View) (err error) {
 		index, err = state.LastForgetting(v)
@@ -45,7 +36,7 @@ func (n *Node) lastForgetting() (index uint64, err error) {
 
 // eraseState erases those who are forgotten from the state's files, until ctx ends.
 func (n *Node) eraseState(ctx context.Context) {
-	for rest := eraseInterval; sleep(ctx, rest); {
+	for rest := eraseInterval; repeat.Sleep(ctx, rest); {
 		began := time.Now()
 		err := n.eraseStateOnce(ctx)
 		rest = min(max(restFactor*time.Since(began), eraseInterval), maxRest)
@@ -68,14 +59,14 @@ func (n *Node) eraseStateOnce(ctx context.Context) error {
 // start, because that may have been interrupted.
 func (n *Node) eraseLog(ctx context.Context) {
 	erased := uint64(0)
-	for rest := eraseInterval; sleep(ctx, rest); {
+	for rest := eraseInterval; repeat.Sleep(ctx, rest); {
 		rest = eraseInterval
 		index, err := n.lastForgetting()
 		if err != nil || index <= erased { // eraseState reports the error
 			continue
 		}
 		isShared := n.config.BacksUp || len(n.store.Members()) > 1
-		if isShared && !sleep(ctx, logGrace) {
+		if isShared && !repeat.Sleep(ctx, logGrace) {
 			return
 		}
 		err = n.eraseLogOnce(ctx, index)

@@ -6,24 +6,17 @@ import (
 	"log/slog"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/raftstore"
 )
 
-// runEvery calls do immediately and then at an interval, until ctx ends. An error is logged with the
-// message failed when it first occurs, and again after a success or when it changes; ErrNotLeader is
-// not logged.
+// runEvery calls do immediately and then at an interval, until ctx ends. Each error but ErrNotLeader is
+// logged, with failed as the message.
 func runEvery(ctx context.Context, every time.Duration, logger *slog.Logger, failed string, do func(context.Context) error) {
-	ticker := time.NewTicker(every)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, every, func() {
 		err := do(ctx)
 		if err != nil && !errors.Is(err, raftstore.ErrNotLeader) && ctx.Err() == nil {
 			logger.Warn(failed, "error", err) //nolint:sloglint // callers name constants
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }

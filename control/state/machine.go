@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"suodi/control/access/auth"
-
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/access/auth"

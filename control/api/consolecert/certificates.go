@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/sealing"
 	"suodi/control/state"
@@ -98,18 +99,11 @@ func (c *Certificates) challenge(ctx context.Context, name string) (shown *tls.C
 
 // Run follows the state until ctx ends.
 func (c *Certificates) Run(ctx context.Context) {
-	ticker := time.NewTicker(refreshInterval)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, refreshInterval, func() {
 		if err := c.refresh(); err != nil {
 			c.logger.Warn("cannot use the console's certificate", "error", err)
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 func (c *Certificates) refresh() error {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"suodi/control/cluster"
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state/statepb"
 )
@@ -27,20 +28,13 @@ func NewLeaseGranter(node *cluster.Node) *LeaseGranter { return &LeaseGranter{no
 // Run counts edges until ctx ends. Lease does not count them itself, because
 // visits wait for leases and a hanging node would delay them all.
 func (g *LeaseGranter) Run(ctx context.Context) {
-	ticker := time.NewTicker(edgeCountInterval)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, edgeCountInterval, func() {
 		var n uint32
 		for _, h := range g.node.Health(ctx) {
 			n += h.Status.GetEdges()
 		}
 		g.connected.Store(n)
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // Lease implements feed.Leaser.

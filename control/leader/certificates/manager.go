@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/sealing"
@@ -92,18 +93,11 @@ func New(config Config) *Manager {
 // Run orders and renews certificates until ctx ends.
 func (m *Manager) Run(ctx context.Context) {
 	defer m.running.Wait()
-	ticker := time.NewTicker(m.config.Every)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, m.config.Every, func() {
 		if err := m.startDue(ctx); err != nil && ctx.Err() == nil {
 			m.config.Logger.Warn("cannot renew certificates, retrying", "error", err)
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // certificateState is what the replicated state holds about certificates.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"suodi/control/lib/dial"
+	"suodi/control/lib/repeat"
 	"suodi/control/lib/retryafter"
 	"suodi/control/protocol/link"
 )
@@ -39,7 +40,7 @@ type finding struct {
 // is.
 func (c *Checker) check(ctx context.Context, t target) finding {
 	found, again := c.request(ctx, http.MethodHead, t)
-	if again && pause(ctx, c.config.Pause) {
+	if again && repeat.Sleep(ctx, c.config.Pause) {
 		found, _ = c.request(ctx, http.MethodGet, t)
 	}
 	return found

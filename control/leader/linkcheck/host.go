@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/state"
 )
 
@@ -129,7 +130,7 @@ func (c *Checker) checkHost(ctx context.Context, h *host) {
 			failure := h.gone(t)
 			c.handleResult(ctx, t, finding{conclusive: failure != "", failure: failure})
 		}
-		if !pause(ctx, c.config.Pause) {
+		if !repeat.Sleep(ctx, c.config.Pause) {
 			return
 		}
 	}
@@ -159,17 +160,5 @@ func (c *Checker) pruneHosts() {
 		if !h.busy && now.After(h.until.Add(h.backoff)) {
 			delete(c.hosts, name)
 		}
-	}
-}
-
-// pause waits for d and reports whether ctx is still active.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }

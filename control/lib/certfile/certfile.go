@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // DefaultEvery is how often the files are read. They are small.
@@ -54,18 +56,11 @@ func (f *File) load() error {
 
 // Run reloads changed files until ctx ends.
 func (f *File) Run(ctx context.Context) {
-	ticker := time.NewTicker(f.every)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	repeat.Every(ctx, f.every, func() {
 		if err := f.load(); err != nil {
 			f.logger.Error("cannot reload API certificate, keeping the last good one", "error", err)
 		}
-	}
+	})
 }
 
 // Reload reads the files immediately.

@@ -23,6 +23,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // Config configures a Database.
@@ -81,16 +83,8 @@ func (d *Database) Run(ctx context.Context) error {
 		<-ctx.Done()
 		return nil
 	}
-	ticker := time.NewTicker(d.config.Every)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-			d.Reload()
-		}
-	}
+	repeat.Every(ctx, d.config.Every, func() { d.Reload() })
+	return nil
 }
 
 // Reload reads the file if its time, size or identity have changed since it was

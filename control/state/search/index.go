@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -79,10 +80,8 @@ func (x *Index) Run(ctx context.Context, read Read, logger *slog.Logger) {
 	if err := x.load(); err != nil {
 		logger.Info("search index is being rebuilt", "reason", err)
 	}
-	tick := time.NewTicker(followEvery)
-	defer tick.Stop()
 	var rest time.Time // until then it is not built anew: a long import would make that endless
-	for {
+	repeat.NowAndEvery(ctx, followEvery, func() {
 		if err := x.takeFault(); err != nil {
 			logger.Error("search index is being rebuilt", "reason", err)
 			x.followed = 0
@@ -108,12 +107,7 @@ func (x *Index) Run(ctx context.Context, read Read, logger *slog.Logger) {
 		if err = errors.Join(err, x.keep()); err != nil && ctx.Err() == nil {
 			logger.Warn("cannot update search index, retrying", "error", err)
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // waits reports whether Run leaves changes for later. Searches apply some themselves.

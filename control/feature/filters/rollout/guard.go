@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/link"
 )
 
@@ -51,16 +52,9 @@ func NewGuard(config GuardConfig) *Guard {
 
 // Run checks the canaries until ctx ends.
 func (g *Guard) Run(ctx context.Context) {
-	ticker := time.NewTicker(g.config.Interval)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, g.config.Interval, func() {
 		g.check(ctx)
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // check reads the reports on every canary and halts those that do harm. A node that is not the

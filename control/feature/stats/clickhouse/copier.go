@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -55,20 +56,14 @@ type day struct {
 
 // Run copies clicks until ctx ends.
 func (c *Copier) Run(ctx context.Context) {
-	ticker := time.NewTicker(every)
-	defer ticker.Stop()
-	for failed := false; ; {
+	failed := false
+	repeat.NowAndEvery(ctx, every, func() {
 		err := c.copyNew(ctx)
 		if err != nil && !failed && ctx.Err() == nil {
 			c.Logger.Warn("cannot copy clicks to ClickHouse, retrying", "error", err)
 		}
 		failed = err != nil
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 func (c *Copier) copyNew(ctx context.Context) error {

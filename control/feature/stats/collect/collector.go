@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed"
 	"suodi/control/state"
@@ -142,7 +143,7 @@ func (c *Collector) Run(ctx context.Context) {
 			began := time.Now()
 			more = c.step(ctx)
 			if ended := time.Now(); ended.Sub(busy) < c.pace.window() && !c.isLate(ended) { // else there are too many batches for pauses
-				pause(ctx, min(restFactor*ended.Sub(began), maxRest))
+				repeat.Sleep(ctx, min(restFactor*ended.Sub(began), maxRest))
 			}
 			last = time.Now()
 		}
@@ -154,16 +155,6 @@ func (c *Collector) isLate(now time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.waiting) > 0 && now.Sub(c.waiting[0].received) > maxWait
-}
-
-// pause waits for d or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
 }
 
 // step proposes one entry; it returns false when no batch is waiting.

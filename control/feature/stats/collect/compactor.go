@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
@@ -198,7 +199,7 @@ func (c *Compactor) compact(ctx context.Context, days []state.UncompactedDay) er
 		began := time.Now()
 		err := c.propose(ctx, &statepb.Operation{Operation: &statepb.Operation_CompactClicks{CompactClicks: &statepb.CompactClicks{Compactions: compactions}}})
 		compactions, sums = nil, 0
-		pause(ctx, min(restFactor*time.Since(began), maxRest))
+		repeat.Sleep(ctx, min(restFactor*time.Since(began), maxRest))
 		return err
 	}
 	for _, day := range days {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/state/statepb"
 )
 
@@ -77,9 +78,7 @@ func New(config Config) *Dispatcher {
 func (d *Dispatcher) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	ticker := time.NewTicker(d.config.Every)
-	defer ticker.Stop()
-	for {
+	repeat.NowAndEvery(ctx, d.config.Every, func() {
 		if err := d.config.Store.Expire(ctx); err != nil && ctx.Err() == nil {
 			d.config.Logger.Warn("cannot create events for expired links, retrying", "error", err)
 		}
@@ -92,12 +91,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			d.report(outboxes)
 			d.employ(ctx, outboxes, &running)
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // employ starts couriers for webhooks with waiting events, and stops those whose webhook was changed,

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"suodi/control/feature/transfer/exchange"
+	"suodi/control/lib/repeat"
 	"suodi/control/lib/retryafter"
 )
 
@@ -164,8 +165,8 @@ func (s *Source) get(ctx context.Context, path string, query url.Values, result 
 func (s *Source) getWith(ctx context.Context, path string, query url.Values, headers map[string]string, result any) ([]byte, error) {
 	deadline := time.Now().Add(s.config.Patience)
 	for pause := time.Second; ; pause = min(2*pause, time.Minute) {
-		if err := sleep(ctx, time.Until(s.last.Add(s.config.Interval))); err != nil {
-			return nil, err
+		if !repeat.Sleep(ctx, time.Until(s.last.Add(s.config.Interval))) {
+			return nil, ctx.Err()
 		}
 		s.last = time.Now()
 		body, wait, err := s.once(ctx, path, query, headers)
@@ -181,8 +182,8 @@ func (s *Source) getWith(ctx context.Context, path string, query url.Values, hea
 		if wait < 0 || time.Now().Add(max(wait, pause)).After(deadline) {
 			return nil, err
 		}
-		if err := sleep(ctx, max(wait, pause)); err != nil {
-			return nil, err
+		if !repeat.Sleep(ctx, max(wait, pause)) {
+			return nil, ctx.Err()
 		}
 	}
 }
@@ -207,18 +208,6 @@ func mended(body []byte) []byte {
 		whole = append(whole, c)
 	}
 	return whole
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	if d <= 0 {
-		return ctx.Err()
-	}
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // once sends one request. After an error, wait is how long to wait before a
