@@ -6,12 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/netip"
 	"os"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"suodi/edge/answer"
 )
 
 // accessLog writes a line of JSON for a sample of visits. Visits queue lines
@@ -19,7 +20,6 @@ import (
 // counted.
 type accessLog struct {
 	name    string
-	every   uint64
 	lines   chan []byte
 	dropped atomic.Uint64
 
@@ -29,28 +29,11 @@ type accessLog struct {
 	held   uint64 // lines in buffer
 }
 
-// accessLine is one line. Addresses are truncated: IPv4 to 24 bits, IPv6 to 48.
-type accessLine struct {
-	Time      string `json:"time"`
-	Host      string `json:"host"`
-	Method    string `json:"method"`
-	Path      string `json:"path"`
-	Status    int    `json:"status"`
-	Answer    string `json:"answer"`
-	Location  string `json:"location,omitempty"`
-	Platform  string `json:"platform,omitempty"`
-	Network   string `json:"network"`
-	UserAgent string `json:"user_agent"`
-	Referrer  string `json:"referrer,omitempty"`
-	Source    string `json:"source,omitempty"` // where the link was posted, as named by a QR code
-	Sample    uint64 `json:"sample"`           // the number of visits that the line stands for
-}
-
-func openAccessLog(name string, every int) (*accessLog, error) {
+func openAccessLog(name string) (*accessLog, error) {
 	if name == "" {
 		return nil, nil
 	}
-	l := &accessLog{name: name, every: uint64(every), lines: make(chan []byte, 4096)}
+	l := &accessLog{name: name, lines: make(chan []byte, 4096)}
 	return l, l.reopen()
 }
 
@@ -143,27 +126,8 @@ func (l *accessLog) lose() {
 	l.buffer.Reset(l.file)
 }
 
-// record queues the visit's line if the visit is in the sample.
-func (l *accessLog) record(v *visitState) {
-	if v.count.seen++; v.count.seen%l.every != 0 {
-		return
-	}
-	header := &v.ctx.Request.Header
-	location := v.ctx.Response.Header.PeekBytes(headerLocation)
-	if v.onLoop != nil && len(v.onLoop.plain) > 0 {
-		location = v.target
-	}
-	var room [maxSource]byte
-	line := accessLine{
-		Time: v.server.now().UTC().Format(time.RFC3339Nano), Host: string(header.Host()), Method: string(header.Method()),
-		Path: string(header.RequestURI()), Status: v.ctx.Response.StatusCode(), Answer: answerNames[v.answer],
-		Location: string(location), Network: network(v.client()),
-		UserAgent: string(header.UserAgent()), Referrer: string(header.Referer()),
-		Source: string(placement(room[:], v.query)), Sample: l.every,
-	}
-	if v.routing != nil {
-		line.Platform = v.routing.names[v.slot.Visit.Platform].id
-	}
+// Record implements answer.AccessLog.
+func (l *accessLog) Record(line *answer.LogLine) {
 	data, err := json.Marshal(line)
 	if err != nil {
 		data = []byte(strconv.Quote(err.Error()))
@@ -173,17 +137,4 @@ func (l *accessLog) record(v *visitState) {
 	default:
 		l.dropped.Add(1)
 	}
-}
-
-// network returns the part of an address that is logged.
-func network(address netip.Addr) string {
-	bits := 24
-	if address.Is6() {
-		bits = 48
-	}
-	p, err := address.Prefix(bits)
-	if err != nil {
-		return ""
-	}
-	return p.String()
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"suodi/edge/replica"
 )
 
 // adminHandler serves the admin address.
@@ -35,17 +37,17 @@ const (
 // connection to the control plane is ready: it serves its copy. One that has lost
 // changes is not: it cannot vouch for any link.
 func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
-	health := s.replica.health()
+	health := s.replica.Health()
 	switch {
 	case s.draining.Load() && !s.leaving.Load(): // while leaving, another process answers and is ready
 		plain(w, http.StatusServiceUnavailable, "draining")
-	case s.routing.Load() == nil:
-		plain(w, http.StatusServiceUnavailable, "no data from the control plane yet"+because(health.reason))
+	case s.settings.Routing.Load() == nil:
+		plain(w, http.StatusServiceUnavailable, "no data from the control plane yet"+because(health.Reason))
 	case !s.table.Complete():
-		plain(w, http.StatusServiceUnavailable, lostChanges+because(health.reason))
-	case health.stale || health.filterErr != nil || len(s.table.DamagedBuckets()) > 0:
+		plain(w, http.StatusServiceUnavailable, lostChanges+because(health.Reason))
+	case health.Stale || health.Outdated != nil || len(s.table.DamagedBuckets()) > 0:
 		plain(w, http.StatusOK, "ready, but "+strings.Join(s.troubles(&health), "; "))
-	case !health.connected:
+	case !health.Connected:
 		plain(w, http.StatusOK, "ready, with the last known data: the control plane cannot be reached")
 	default:
 		_, revision := s.table.Held()
@@ -54,18 +56,18 @@ func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 }
 
 // troubles returns what is wrong with an edge that answers nevertheless.
-func (s *Server) troubles(h *health) (all []string) {
+func (s *Server) troubles(h *replica.Health) (all []string) {
 	switch {
-	case h.stale && h.silence > staleAfter:
-		all = append(all, fmt.Sprintf("stale: no contact with the control plane for %s%s", h.silence.Round(time.Second), s.rejoin()))
-	case h.stale:
-		all = append(all, fmt.Sprintf("stale: some changes from the control plane have been missing for %s%s", h.behind.Round(time.Second), because(h.reason)))
+	case h.Stale && h.Silence > replica.StaleAfter:
+		all = append(all, fmt.Sprintf("stale: no contact with the control plane for %s%s", h.Silence.Round(time.Second), s.rejoin()))
+	case h.Stale:
+		all = append(all, fmt.Sprintf("stale: some changes from the control plane have been missing for %s%s", h.Behind.Round(time.Second), because(h.Reason)))
 	}
 	if len(s.table.DamagedBuckets()) > 0 {
 		all = append(all, damagedLinks)
 	}
-	if h.filterErr != nil {
-		all = append(all, "a filter has an error: "+h.filterErr.Error())
+	if h.Outdated != nil {
+		all = append(all, "a filter has an error: "+h.Outdated.Error())
 	}
 	return all
 }

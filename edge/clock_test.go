@@ -10,6 +10,7 @@ import (
 
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge"
+	"suodi/edge/lease/leasetest"
 )
 
 // isStale reports whether the edge says that it is stale.
@@ -88,12 +89,12 @@ func TestClockFollowsLateHeartbeats(t *testing.T) {
 
 // lateLender is a leader whose clock is behind.
 type lateLender struct {
-	plainLender
+	leasetest.Lender
 	behind time.Duration
 }
 
 func (l *lateLender) Lease(ctx context.Context, edge string, claims []*feedpb.LeaseClaim) ([]*feedpb.Lease, error) {
-	leases, err := l.plainLender.Lease(ctx, edge, claims)
+	leases, err := l.Lender.Lease(ctx, edge, claims)
 	for _, one := range leases {
 		one.ExpiresAt = time.Now().Add(time.Minute - l.behind).UnixNano()
 	}
@@ -117,7 +118,7 @@ func TestLeasesSetClockBack(t *testing.T) {
 				if behind := time.Since(server.Now()); behind != 0 {
 					t.Fatalf("one heartbeat sets the clock back by %s", behind)
 				}
-				check(t, server.RequestLease(t.Context(), lender, "a"))
+				server.RequestLease(lender, []byte("a"), 100)
 				if behind := time.Since(server.Now()); behind != lender.behind {
 					t.Errorf("the clock is behind by %s, want %s", behind, lender.behind)
 				}

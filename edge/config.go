@@ -12,6 +12,7 @@ import (
 	"suodi/control/lib/probe"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/identity"
+	"suodi/edge/answer"
 	"suodi/edge/cert"
 )
 
@@ -122,7 +123,7 @@ func (c Config) withDefaults() Config {
 	}
 	for d, value := range map[*time.Duration]time.Duration{
 		&c.ReadTimeout: 10 * time.Second, &c.WriteTimeout: 10 * time.Second,
-		&c.IdleTimeout: 75 * time.Second, &c.DrainTimeout: 15 * time.Second, &c.LeaseWait: 200 * time.Millisecond,
+		&c.IdleTimeout: 75 * time.Second, &c.DrainTimeout: 15 * time.Second, &c.LeaseWait: answer.DefaultLeaseWait,
 	} {
 		if *d == 0 {
 			*d = value

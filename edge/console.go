@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	proxyproto "github.com/pires/go-proxyproto"
+	"github.com/pires/go-proxyproto"
 
 	"suodi/control/protocol/feed"
 )
@@ -80,14 +80,6 @@ func (c *consoleConn) ConnectionState() tls.ConnectionState {
 		state.NegotiatedProtocol = protocolConsole
 	}
 	return state
-}
-
-// consoleNames returns the console's names that the cluster has a certificate for.
-func (s *Server) consoleNames() map[string]bool {
-	if names := s.consoles.Load(); names != nil {
-		return *names
-	}
-	return nil
 }
 
 // consoleProxy forwards requests to the console to the API.

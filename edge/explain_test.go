@@ -1,8 +1,6 @@
 package edge_test
 
 import (
-	"context"
-	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,36 +30,6 @@ func TestExplainIsLimited(t *testing.T) {
 			}
 		}
 	})
-}
-
-// Only a few visits are explained at a time: further requests by header are
-// refused, and those of the control plane wait.
-func TestExplainConcurrencyLimit(t *testing.T) {
-	t.Parallel()
-	server := newSite(t)
-	putChain(t, server, &feedpb.Chain{})
-	answerer := server.Replica().(feed.Answerer)
-	visit := &feedpb.ExplainVisit{Domain: siteDomain, Slug: "plain"}
-	release := server.HoldTraces()
-	if r := answerTo(t, server, "/plain", explainHeader(t)); r.StatusCode != 503 || r.Header.Get("Retry-After") == "" {
-		t.Errorf("status %d, Retry-After %q", r.StatusCode, r.Header.Get("Retry-After"))
-	}
-	if r := answerTo(t, server, "/plain"); r.StatusCode != 302 {
-		t.Errorf("a normal visit: status %d", r.StatusCode)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := answerer.Explain(ctx, visit); !errors.Is(err, context.Canceled) {
-		t.Errorf("the control plane gets %v", err)
-	}
-	release()
-	for i := range 10 { // each releases its place
-		if r := answerTo(t, server, "/plain", explainHeader(t)); r.StatusCode != 200 {
-			t.Fatalf("explanation %d: status %d", i, r.StatusCode)
-		}
-		_, err := answerer.Explain(t.Context(), visit)
-		check(t, err)
-	}
 }
 
 // An edge that is leaving closes connections after explanations, too.

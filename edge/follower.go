@@ -23,7 +23,7 @@ func (s *Server) startFollowing() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.cancel == nil {
-		s.leases.resume()
+		s.leases.Resume()
 		s.follow()
 	}
 }
@@ -46,9 +46,9 @@ func (s *Server) follow() {
 			Credentials: s.credentials(), Verifier: s.verifier(),
 			Logger: s.config.Logger.With("part", "feed"),
 			Relay:  s.relay.server(),
-			Leases: &s.leases.feed, Clicks: &s.collector, Hold: hold, Leave: leave,
+			Leases: &s.feedLeases, Clicks: &s.collector, Hold: hold, Leave: leave,
 			Step: s.config.Step,
-		}, s.replica)
+		}, s.reporter)
 		if err != nil {
 			s.failed <- err
 		}
@@ -63,7 +63,7 @@ func (s *Server) holdFollowing() {
 	defer f.mu.Unlock()
 	if f.cancel != nil {
 		f.hold.Begin()
-		s.replica.filterInstaller.wait() // it writes to the edge's files
+		s.replica.AwaitFilters()
 		f.stopRenewing()
 	}
 }
@@ -89,7 +89,7 @@ func (s *Server) stopFollowing() {
 	if f.cancel == nil {
 		return
 	}
-	if err := s.leases.pause(); err != nil {
+	if err := s.leases.Pause(); err != nil {
 		s.config.Logger.Warn("cannot return leases, their unused visits count as spent", "error", err)
 	}
 	close(f.leave)

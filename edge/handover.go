@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"suodi/control/lib/repeat"
 	"suodi/edge/table"
 	"suodi/edge/wire/ring"
 )
@@ -256,8 +257,6 @@ func awaitReady(conn *net.UnixConn) error {
 // reclaim takes the data directory back as soon as the other process releases
 // it, which may be after its connection has ended if it was killed.
 func (s *Server) reclaim(ctx context.Context) error {
-	retry := time.NewTicker(reclaimEvery)
-	defer retry.Stop()
 	for logged := false; ctx.Err() == nil; {
 		err := s.resume()
 		if !errors.Is(err, table.ErrLocked) {
@@ -267,10 +266,7 @@ func (s *Server) reclaim(ctx context.Context) error {
 			logged = true
 			s.config.Logger.Warn("serving from memory without updates until the other process releases the data directory")
 		}
-		select {
-		case <-retry.C:
-		case <-ctx.Done():
-		}
+		repeat.Sleep(ctx, reclaimEvery)
 	}
 	return nil
 }
@@ -281,7 +277,7 @@ func (s *Server) resume() error {
 		return fmt.Errorf("serving from memory without updates until a restart: %w", err)
 	}
 	// The other process may have applied changes that this one has not seen.
-	s.replica.refresh(everything)
+	s.replica.Refresh()
 	s.restartFollowing()
 	return s.relay.start()
 }

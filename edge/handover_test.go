@@ -22,6 +22,7 @@ import (
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/edge"
+	"suodi/edge/lease/leasetest"
 	"suodi/edge/table"
 	"suodi/wasm"
 )
@@ -204,7 +205,7 @@ func TestClusterTakeOverKeepsServing(t *testing.T) {
 	// How each next edge serves connections: all transitions are covered.
 	ways := []string{edge.IOUringAuto, edge.IOUringOff, edge.IOUringOff, edge.IOUringAuto}
 	p := newPlane(t, nil)
-	p.server = feed.NewServer(feed.ServerConfig{Source: p, Leaser: &lender{}, Heartbeat: time.Second})
+	p.server = feed.NewServer(feed.ServerConfig{Source: p, Leaser: &leasetest.Leaser{}, Heartbeat: time.Second})
 	p.listen(t, "127.0.0.1:0")
 	key := link.Key{Domain: siteDomain, Slug: "gift"}.Bytes()
 	p.put(link.Bucket(key), string(key), limited(t, 1<<40))

@@ -10,12 +10,10 @@ import (
 
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/protobuf/proto"
 
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/identity"
 	"suodi/control/protocol/identity/enroll"
-	"suodi/control/protocol/identity/identitypb"
 	"suodi/control/protocol/identity/rpc"
 )
 
@@ -145,19 +143,4 @@ func (s *Server) rejoin() string {
 	}
 	return fmt.Sprintf("; its certificate expired so long ago that it can only be renewed if the cluster was off, too; otherwise, stop the edge, remove %s, and start the edge with --join and the token that `suodi cluster token --node %s` prints",
 		filepath.Join(s.config.Dir, "identity"), s.config.ID)
-}
-
-// refreshRevoked applies the revoked certificates in the table.
-func (r *replica) refreshRevoked() {
-	if r.server.identity == nil {
-		return
-	}
-	list := &identitypb.Revocations{}
-	if value, found := r.server.table.Get(feed.BucketChain, []byte(feed.RevokedKey)); found {
-		if err := proto.Unmarshal(value, list); err != nil { // keep the known ones
-			r.logger.Error("cannot apply revoked certificates", "error", err)
-			return
-		}
-	}
-	r.server.identity.Revoke(enroll.Revocations(list))
 }

@@ -1,12 +1,8 @@
 package edge_test
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,153 +11,8 @@ import (
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/edge"
+	"suodi/edge/lease/leasetest"
 )
-
-// Concurrent visits take each number of a lease once, none after the lease, and none of the
-// lease of a recreated link or of a returned one.
-func TestLeaseIsNeverExceeded(t *testing.T) {
-	t.Parallel()
-	server, err := edge.Offline(edge.Config{Dir: t.TempDir(), ID: "edge-test"})
-	check(t, err)
-	t.Cleanup(func() { check(t, server.Close()) })
-	key, expires := []byte("go.example\x00a"), time.Now().Add(time.Hour).UnixNano()
-	give := func(id, from, to uint64, expires int64) {
-		server.GiveLease(key, &feedpb.Lease{Id: id, From: from, To: to, CreatedAt: 7, ExpiresAt: expires})
-	}
-	take := func(times int, quota uint64, created int64) int64 {
-		var taken atomic.Int64
-		var visiting sync.WaitGroup
-		for range 8 {
-			visiting.Go(func() {
-				for range times {
-					if server.TakeVisit(key, quota, created) {
-						taken.Add(1)
-					}
-				}
-			})
-		}
-		visiting.Wait()
-		return taken.Load()
-	}
-	if n := take(10, 1000, 7); n != 0 {
-		t.Errorf("without a lease %d visits are served", n)
-	}
-	give(1, 0, 100, expires)
-	give(2, 100, 150, expires) // ahead
-	if n := take(100, 1000, 7); n != 150 {
-		t.Errorf("of two leases of 150 visits %d are served", n)
-	}
-	give(3, 150, 250, expires)
-	if n := take(100, 200, 7); n != 50 {
-		t.Errorf("of a quota that became 200 at visit 150, %d more are served", n)
-	}
-	give(4, 250, 300, expires)
-	if n := take(10, 1000, 8); n != 0 {
-		t.Errorf("of another link's lease %d visits are served", n)
-	}
-	give(5, 300, 400, time.Now().Add(time.Second).UnixNano()) // within the margin
-	if n := take(10, 1000, 7); n != 0 {
-		t.Errorf("of a lease that ends %d visits are served", n)
-	}
-	give(6, 400, 500, expires)
-	server.GiveBack()
-	if n := take(10, 1000, 7); n != 0 {
-		t.Errorf("of returned leases %d visits are served", n)
-	}
-}
-
-// While a quota is lower than before, visits are refused, and use up none of what is left when it
-// is raised again.
-func TestLoweredQuota(t *testing.T) {
-	t.Parallel()
-	server, err := edge.Offline(edge.Config{Dir: t.TempDir(), ID: "edge-test"})
-	check(t, err)
-	t.Cleanup(func() { check(t, server.Close()) })
-	key := []byte("go.example\x00a")
-	server.GiveLease(key, &feedpb.Lease{Id: 1, To: 1000, CreatedAt: 7, ExpiresAt: time.Now().Add(time.Hour).UnixNano()})
-	for _, step := range []struct {
-		quota uint64
-		want  int64
-	}{{300, 300}, {200, 0}, {1000, 700}} {
-		var taken atomic.Int64
-		var visiting sync.WaitGroup
-		for range 8 {
-			visiting.Go(func() {
-				for range 200 {
-					if server.TakeVisit(key, step.quota, 7) {
-						taken.Add(1)
-					}
-				}
-			})
-		}
-		visiting.Wait()
-		if n := taken.Load(); n != step.want {
-			t.Errorf("with a quota of %d, %d visits are served, want %d", step.quota, n, step.want)
-		}
-	}
-}
-
-func TestBudgetLeaseAllocs(t *testing.T) {
-	server, err := edge.Offline(edge.Config{Dir: t.TempDir(), ID: "edge-test"})
-	check(t, err)
-	t.Cleanup(func() { check(t, server.Close()) })
-	key := []byte("go.example\x00a")
-	server.GiveLease(key, &feedpb.Lease{Id: 1, To: 1 << 40, CreatedAt: 7, ExpiresAt: time.Now().Add(time.Hour).UnixNano()})
-	if n := testing.AllocsPerRun(100, func() {
-		if !server.TakeVisit(key, 1<<41, 7) {
-			t.Error("no visit is left")
-		}
-	}); n != 0 {
-		t.Errorf("%v allocations per visit; want none", n)
-	}
-}
-
-// lender leases visits, ten at a time, and records returned ones.
-type lender struct {
-	mu      sync.Mutex
-	last    uint64
-	rests   []*feedpb.LeaseRest
-	nonces  []uint64  // of claims
-	lose    int       // how many replies get lost
-	until   time.Time // when leases expire; zero: in a minute
-	places  uint64    // per lease; 0: ten
-	created int64     // creation time of the link, Unix seconds
-}
-
-func (l *lender) Lease(_ context.Context, _ string, claims []*feedpb.LeaseClaim) (leases []*feedpb.Lease, _ error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, claim := range claims {
-		l.nonces = append(l.nonces, claim.GetNonce())
-	}
-	if l.lose > 0 {
-		l.lose--
-		return nil, errors.New("the leader was lost: it may have granted them")
-	}
-	until := l.until
-	if until.IsZero() {
-		until = time.Now().Add(time.Minute)
-	}
-	places := cmp.Or(l.places, 10)
-	for range claims {
-		l.last++
-		leases = append(leases, &feedpb.Lease{Id: l.last, From: places * (l.last - 1), To: places * l.last, CreatedAt: l.created, ExpiresAt: until.UnixNano()})
-	}
-	return leases, nil
-}
-
-func (l *lender) Return(_ context.Context, _ string, rests []*feedpb.LeaseRest) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.rests = append(l.rests, rests...)
-	return nil
-}
-
-func (l *lender) returned() []*feedpb.LeaseRest {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.rests
-}
 
 // limited is the record of a link with a quota.
 func limited(t *testing.T, quota uint64) []byte {
@@ -196,7 +47,7 @@ func visitOnce(t *testing.T, url string) int {
 // with the same nonce.
 func TestClusterLeaseOfDeletedLinkGoesBack(t *testing.T) {
 	// Even on a busy machine no lease must be renewed and no reply be late.
-	p, lends := newPlane(t, nil), &lender{lose: 1, until: time.Now().Add(9 * time.Minute)}
+	p, lends := newPlane(t, nil), &leasetest.Leaser{Lose: 1, Until: time.Now().Add(9 * time.Minute)}
 	p.server = feed.NewServer(feed.ServerConfig{Source: p, Leaser: lends, Heartbeat: time.Second})
 	p.listen(t, "127.0.0.1:0")
 	server := openEdge(t, "a", func(c *edge.Config) { c.Upstream, c.LeaseWait = []string{p.address}, patience })
@@ -211,12 +62,12 @@ func TestClusterLeaseOfDeletedLinkGoesBack(t *testing.T) {
 			}
 		}
 		p.put(link.Bucket(key), string(key), nil)
-		await.Until(t, "the unused visits", func() bool { return len(lends.returned()) > int(round) })
-		if rest := lends.returned()[round]; string(rest.GetKey()) != string(key) || rest.GetLease() != round+1 || rest.GetNext() != 10*round+3 {
+		await.Until(t, "the unused visits", func() bool { return len(lends.Returned()) > int(round) })
+		if rest := lends.Returned()[round]; string(rest.GetKey()) != string(key) || rest.GetLease() != round+1 || rest.GetNext() != 10*round+3 {
 			t.Errorf("after three visits of lease %d, %v is returned", round+1, rest)
 		}
 	}
-	if n := lends.nonces; len(n) != 3 || n[0] == 0 || n[1] != n[0] || n[2] == n[1] {
+	if n := lends.Nonces; len(n) != 3 || n[0] == 0 || n[1] != n[0] || n[2] == n[1] {
 		t.Errorf("the leases were requested with the nonces %v", n)
 	}
 }
@@ -225,7 +76,7 @@ func TestClusterLeaseOfDeletedLinkGoesBack(t *testing.T) {
 // the quota were used up.
 func TestClusterVisitsWaitForPlaces(t *testing.T) {
 	p := newPlane(t, nil)
-	p.server = feed.NewServer(feed.ServerConfig{Source: p, Leaser: &lender{places: 1}, Heartbeat: time.Second})
+	p.server = feed.NewServer(feed.ServerConfig{Source: p, Leaser: &leasetest.Leaser{Places: 1}, Heartbeat: time.Second})
 	p.listen(t, "127.0.0.1:0")
 	server := openEdge(t, "a", func(c *edge.Config) { c.Upstream, c.LeaseWait = []string{p.address}, patience })
 	key := link.Key{Domain: siteDomain, Slug: "a"}.Bytes()
@@ -243,4 +94,21 @@ func TestClusterVisitsWaitForPlaces(t *testing.T) {
 		})
 	}
 	visitors.Wait()
+}
+
+// However often a waiting visit is restarted, its response sets the cookie of its split share
+// once.
+func TestWaitingSetsOneCookie(t *testing.T) {
+	t.Parallel()
+	server := newSiteWith(t, func(c *edge.Config) { c.LeaseWait = patience })
+	putChain(t, server, &feedpb.Chain{})
+	defer server.LendFrom(&leasetest.Lender{Leaser: leasetest.Leaser{Places: 1}})()
+	putLink(t, server, "a", func(f *link.RecordFields) {
+		f.Quota, f.SplitByCookie, f.Split = 100, true, []link.ShareFields{{Weight: 1, To: destination}, {Weight: 1, To: elsewhere}}
+	})
+	for range 3 {
+		if got := fetch(t, server, "/a", request{}); got.status != http.StatusFound || len(got.header.Values("Set-Cookie")) != 1 {
+			t.Errorf("status %d, cookies %q", got.status, got.header.Values("Set-Cookie"))
+		}
+	}
 }

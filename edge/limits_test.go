@@ -11,6 +11,7 @@ import (
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/edge"
+	"suodi/edge/lease/leasetest"
 	"suodi/wasm/filters"
 )
 
@@ -19,7 +20,7 @@ import (
 func TestLimitsCountVisitsOnce(t *testing.T) {
 	t.Parallel()
 	server := newSiteWith(t, func(c *edge.Config) { c.LeaseWait = patience })
-	defer server.LendFrom(&plainLender{lender: lender{places: 1}})()
+	defer server.LendFrom(&leasetest.Lender{Leaser: leasetest.Leaser{Places: 1}})()
 	rules := compile(t, "tea", `
   - {when: 'visit.slug == "shared"', then: deny, limit: 3/day}
   - {when: 'visit.slug == "shared"', then: deny, limit: 100/day, exact: true}
@@ -77,7 +78,7 @@ func wantExplained(t *testing.T, server *edge.Server, slug string, status int) {
 func TestSharedLimitIsExplained(t *testing.T) {
 	t.Parallel()
 	server := newSiteWith(t, func(c *edge.Config) { c.LeaseWait = patience })
-	defer server.LendFrom(&plainLender{lender: lender{places: 1}})()
+	defer server.LendFrom(&leasetest.Lender{Leaser: leasetest.Leaser{Places: 1}})()
 	rules := compile(t, "tea", "  - {when: 'visit.slug == \"plain\"', then: deny, limit: 3/day, exact: true}\n")
 	putChain(t, server, &feedpb.Chain{Bindings: []*feedpb.Binding{binding("tea", 1, rules)}}, rules)
 	for _, want := range []int{http.StatusFound, http.StatusFound, http.StatusFound, http.StatusTooManyRequests} {

@@ -12,8 +12,9 @@ import (
 	"syscall"
 	"time"
 
-	proxyproto "github.com/pires/go-proxyproto"
+	"github.com/pires/go-proxyproto"
 
+	"suodi/edge/answer"
 	"suodi/edge/limit"
 	"suodi/edge/wire"
 	"suodi/edge/wire/ring"
@@ -84,7 +85,7 @@ func (s *Server) linger() {
 	defer cancel()
 	s.ring.stop(ctx)
 	s.admin.SetKeepAlivesEnabled(false)
-	if err := s.leases.returnAll(ctx); err != nil {
+	if err := s.leases.ReturnAll(ctx); err != nil {
 		s.config.Logger.Warn("cannot return leases, their unused visits count as spent", "error", err)
 	}
 	for open := true; open && time.Now().Before(end); {
@@ -118,7 +119,7 @@ func (s *Server) visitListeners() []net.Listener {
 			secured = securedListener{raw, s.certs.TLS()}
 		}
 		if s.config.Console != "" {
-			secured = consoleListener{secured, s.consoleNames}
+			secured = consoleListener{secured, s.replica.ConsoleNames}
 		}
 		all = append(all, secured)
 	}
@@ -142,7 +143,7 @@ func (s *Server) limitedListener(raw *net.Listener, refuse func(conn net.Conn, p
 	return &proxyproto.Listener{
 		Listener: l, ReadHeaderTimeout: s.config.ReadTimeout,
 		ConnPolicy: func(o proxyproto.ConnPolicyOptions) (proxyproto.Policy, error) {
-			if s.trusts(limit.AddressOf(o.Upstream)) {
+			if s.isProxy(limit.AddressOf(o.Upstream)) {
 				return proxyproto.REQUIRE, nil
 			}
 			return proxyproto.SKIP, nil // from others such a header is a malformed request
@@ -157,7 +158,7 @@ var (
 	addressRefusal = []byte("HTTP/1.1 429 Too Many Requests" + refusalHead)
 )
 
-const refusalHead = "\r\nRetry-After: " + retryAfter + "\r\nCache-Control: no-store\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+const refusalHead = "\r\nRetry-After: " + answer.RetryAfter + "\r\nCache-Control: no-store\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
 
 // refusalTimeout bounds sending a refusal. None takes nearly as long: whatever the client does, an
 // empty socket buffer has space for it. A short timeout would pass on a busy machine before the

@@ -5,19 +5,9 @@ import (
 	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
-)
 
-// counters are one slot's counts. Only the slot's owner adds to them, so that
-// visits on different processors do not contend.
-type counters struct {
-	answers   [answers]atomic.Uint64
-	platforms [256]atomic.Uint64
-	redirects durations
-	others    durations
-	timed     uint64 // visits, to time every timedEvery-th
-	seen      uint64 // visits, for the access log's sample
-	_         [64]byte
-}
+	"suodi/edge/answer"
+)
 
 // metrics is the edge's Prometheus collector.
 type metrics struct {
@@ -112,35 +102,15 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 			gauge(d, 0, labels...)
 		}
 	}
-	for a := answerRedirected; int(a) < answers; a++ {
-		var sum uint64
-		for i := range s.visits {
-			sum += s.visits[i].count.answers[a].Load()
-		}
-		counter(m.visits, sum, answerNames[a])
+	counts := s.answerer.Counts()
+	for outcome, visits := range counts.ByOutcome {
+		counter(m.visits, visits, outcome)
 	}
-	if w := s.routing.Load(); w != nil {
-		for n, name := range w.names {
-			var sum uint64
-			for i := range s.visits {
-				sum += s.visits[i].count.platforms[n].Load()
-			}
-			if sum > 0 && name.id != "" {
-				counter(m.platforms, sum, name.id)
-			}
-		}
+	for platform, visits := range counts.ByPlatform {
+		counter(m.platforms, visits, platform)
 	}
-	for label, of := range map[string]func(*counters) *durations{
-		answerNames[answerRedirected]: func(c *counters) *durations { return &c.redirects },
-		"other":                       func(c *counters) *durations { return &c.others },
-	} {
-		to <- sumDurations(m.duration, func(yield func(*durations) bool) {
-			for i := range s.visits {
-				if !yield(of(&s.visits[i].count)) {
-					return
-				}
-			}
-		}, label)
+	for label, took := range map[string]answer.Histogram{"redirected": counts.Redirects, "other": counts.Others} {
+		to <- prometheus.MustNewConstHistogram(m.duration, took.Visits, took.Sum.Seconds(), took.Within, label)
 	}
 	for u, name := range unreadableNames {
 		counter(m.unreadable, m.refused[u].Load(), name)
@@ -165,7 +135,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 			gauge(m.certExpiry, float64(c.NotAfter.Unix()), c.Pair.Certificate)
 			flag(m.certBad, c.Err != nil, c.Pair.Certificate)
 		}
-		for name, until := range s.replica.managedUntil() {
+		for name, until := range s.replica.CertificateExpiries() {
 			gauge(m.managedExpiry, float64(until.Unix()), name)
 		}
 	}
@@ -176,15 +146,15 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	flag(m.saving, s.table.Saving() == nil)
 	flag(m.complete, s.table.Whole())
 	m.collectTable(counter, gauge)
-	health := s.replica.health()
-	flag(m.connected, health.connected)
-	flag(m.stale, health.stale)
-	counter(m.repaired, s.replica.repaired.Load())
-	gauge(m.silence, health.silence.Seconds())
-	flag(m.filterBad, health.filterErr != nil)
+	health := s.replica.Health()
+	flag(m.connected, health.Connected)
+	flag(m.stale, health.Stale)
+	counter(m.repaired, s.replica.RepairedBuckets())
+	gauge(m.silence, health.Silence.Seconds())
+	flag(m.filterBad, health.Outdated != nil)
 	_, held := s.table.Held()
 	gauge(m.revision, float64(held.Index))
-	gauge(m.head, float64(health.head.Index))
+	gauge(m.head, float64(health.Head.Index))
 	m.collectFilters(counter, flag)
 	stats := s.classifier.Stats()
 	counter(m.cacheMisses, stats.Misses)

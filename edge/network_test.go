@@ -35,7 +35,7 @@ func openSite(t *testing.T, change func(*edge.Config)) *edge.Server {
 		Dir: t.TempDir(), ID: "edge-test", Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Upstream: []string{"127.0.0.1:1"},
 	})
 	change(&config)
-	server, err := edge.Open(config)
+	server, err := edge.OpenSteered(config)
 	check(t, err)
 	t.Cleanup(func() { check(t, server.Close()) })
 	feedSite(t, server)

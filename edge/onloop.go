@@ -5,193 +5,154 @@ import (
 	"bytes"
 	"net"
 	"os"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/control/protocol/link"
+	"suodi/edge/limit"
 	"suodi/edge/wire/ring"
-	"suodi/wasm"
 )
 
-// onLoop answers visits on a loop's own goroutine, which receives and sends for all of its
-// connections: most visits take a microsecond or two, less than waking another goroutine. It leaves
-// to the HTTP server every request that is not a whole GET in one piece, and every visit that may
-// wait or take long; see mayTakeLong. What bounds the time that one visit can hold the others is the
-// fuel of a filter that has been brief so far, once for each in the chain: 0.03 to 0.8 ms were measured,
-// the most for code that keeps waiting for memory. A part of the link table that is not in memory has to
-// be read from the disk.
+// onLoop is the door of a loop of io_uring. It answers visits on the loop's own goroutine, which receives and sends for
+// all of its connections: most visits take a microsecond or two, less than waking another goroutine. It leaves to the
+// HTTP server every request that is not a whole GET in one piece, and every visit that answer.Answerer.AnswerAtOnce
+// declines.
 type onLoop struct {
 	server *Server
-	loop   int // its number
-	ctx    fasthttp.RequestCtx
-	in     bytes.Reader
-	reader *bufio.Reader
-	host   []byte // the last valid Host header
-	served bool   // the last visit is answered
+	exchange
 
-	plain []byte        // the head of a plain redirect without its last line; empty: none
-	heads map[int]*head // of redirects, by status
+	received  bytes.Reader
+	reader    *bufio.Reader // of received
+	head      fasthttp.RequestHeader
+	validHost []byte // the last valid Host header
+
+	encoder       fasthttp.Response     // encodes responses as the HTTP server does
+	redirectHeads map[int]*redirectHead // by status
 }
 
-// head is the beginning of a response.
-type head struct {
-	made int64 // in Unix seconds: it has a date
-	text []byte
+// redirectHead is what all plain redirects with a status begin with during one second: it has a date.
+type redirectHead struct {
+	second int64 // Unix time
+	text   []byte
 }
+
+// slotsPerLoop spreads the loops over the slots that visits run in.
+const slotsPerLoop = 4
 
 func (s *Server) newOnLoop(loop int) ring.Answerer {
-	o := &onLoop{server: s, loop: loop, heads: map[int]*head{}}
-	o.reader = bufio.NewReaderSize(&o.in, maxHead)
+	o := &onLoop{server: s, redirectHeads: map[int]*redirectHead{}}
+	o.reader = bufio.NewReaderSize(&o.received, maxHead)
+	o.request.Affinity = uint64(slotsPerLoop * loop)
 	return o
 }
 
-// maxAnswers is how many bytes of responses may wait for a client before the next is left to the HTTP
-// server, which waits with it.
-const maxAnswers = 16 << 10
+// maxUnsent is how many bytes of responses may wait for a client before the next is left to the HTTP server, which
+// waits with it.
+const maxUnsent = 16 << 10
 
-var (
-	beginOfGet      = []byte("GET /")
-	beginOfReserved = []byte("GET /.") // these may store something
-)
+const lineEnd = "\r\n"
 
 // Answer implements ring.Answerer.
 func (o *onLoop) Answer(conn net.Conn, received, out []byte) (response []byte, answered int, closing bool) {
-	o.in.Reset(received)
-	o.reader.Reset(&o.in)
-	for answered < len(received) && !closing && len(out) < maxAnswers {
-		if rest := received[answered:]; !bytes.HasPrefix(rest, beginOfGet) || bytes.HasPrefix(rest, beginOfReserved) {
+	o.received.Reset(received)
+	o.reader.Reset(&o.received)
+	o.request.Peer = limit.AddressOf(conn.RemoteAddr())
+	for !closing && len(out) < maxUnsent && bytes.HasPrefix(received[answered:], []byte("GET /")) {
+		if err := o.head.Read(o.reader); err != nil || !o.isSimple() {
 			break
 		}
-		o.ctx.Request.Reset()
-		o.ctx.Response.Reset()
-		o.plain = o.plain[:0]
-		header := &o.ctx.Request.Header
-		if err := header.Read(o.reader); err != nil || !o.isSimple(header) {
+		readHead(&o.request, &o.head)
+		o.request.Received = time.Now()
+		if !o.server.answerer.AnswerAtOnce(&o.request, &o.response) {
 			break
 		}
-		o.ctx.Init2(conn, nil, false)
-		if !o.serveAtOnce() {
-			break
+		answered = len(received) - o.received.Len() - o.reader.Buffered()
+		closing = o.head.ConnectionClose() || o.server.leaving.Load() || o.server.stopping.Load()
+		if o.response.Plain {
+			out = o.appendRedirect(out, closing)
+		} else {
+			o.encoder.Reset()
+			writeResponse(&o.encoder, &o.response)
+			out = o.appendEncoded(out, closing)
 		}
-		answered = len(received) - o.in.Len() - o.reader.Buffered()
-		closing = o.ctx.Response.ConnectionClose() || header.ConnectionClose() || o.server.stopping.Load()
-		out = o.append(out, closing)
 	}
 	return out, answered, closing
 }
 
-// Dismiss implements ring.Answerer.
-func (o *onLoop) Dismiss(conn net.Conn, out []byte) (response []byte) {
-	o.ctx.Request.Reset()
-	o.ctx.Response.Reset()
-	o.plain = o.plain[:0]
-	o.ctx.Init2(conn, nil, false)
-	o.server.refuseRequest(&o.ctx, errNothingSent)
-	return o.append(out, true)
-}
-
 var errNothingSent = &net.OpError{Op: "read", Net: "tcp", Err: os.ErrDeadlineExceeded}
 
-// isSimple reports whether a request has no body.
-func (o *onLoop) isSimple(header *fasthttp.RequestHeader) bool {
-	if !header.IsHTTP11() || header.ContentLength() > 0 || header.ContentLength() == chunked {
+// Dismiss implements ring.Answerer.
+func (o *onLoop) Dismiss(_ net.Conn, out []byte) (response []byte) {
+	o.server.refuseRequest(&o.encoder, errNothingSent)
+	return o.appendEncoded(out, true)
+}
+
+// isSimple reports whether the request is one of HTTP/1.1 without a body, whose host the HTTP server would accept.
+func (o *onLoop) isSimple() bool {
+	head := &o.head
+	if !head.IsHTTP11() || head.ContentLength() > 0 || head.ContentLength() == chunked {
 		return false
 	}
-	host := header.Host()
-	if len(o.host) > 0 && bytes.Equal(host, o.host) {
+	host := head.Host()
+	if len(o.validHost) > 0 && bytes.Equal(host, o.validHost) {
 		return true
 	}
 	var uri fasthttp.URI
-	if uri.Parse(host, header.RequestURI()) != nil {
+	if uri.Parse(host, head.RequestURI()) != nil {
 		return false
 	}
-	o.host = append(o.host[:0], host...)
+	o.validHost = append(o.validHost[:0], host...)
 	return true
 }
 
-// redirect answers with a redirect that needs nothing but these, as most do.
-func (o *onLoop) redirect(status int, target, cache []byte) {
-	h := o.heads[status]
-	if h == nil {
-		h = &head{}
-		o.heads[status] = h
+// appendRedirect appends a plain redirect as the HTTP server would write it, but faster.
+func (o *onLoop) appendRedirect(out []byte, closing bool) []byte {
+	out = append(out, o.redirectHead()...)
+	for i := range o.response.Fields {
+		field := &o.response.Fields[i]
+		out = append(out, field.Name...)
+		out = append(out, ": "...)
+		out = append(out, field.Value...)
+		out = append(out, lineEnd...)
 	}
-	if now := o.ctx.Time().Unix(); h.made != now {
+	if closing {
+		out = append(out, "Connection: close"+lineEnd...)
+	}
+	return append(out, lineEnd...)
+}
+
+// redirectHead returns the status line of the response and the headers that the HTTP server would add.
+func (o *onLoop) redirectHead() []byte {
+	status := o.response.Status
+	head := o.redirectHeads[status]
+	if head == nil {
+		head = &redirectHead{}
+		o.redirectHeads[status] = head
+	}
+	if second := o.request.Received.Unix(); head.second != second {
 		var header fasthttp.ResponseHeader
 		header.SetStatusCode(status)
 		setDefaults(&header, 0)
-		h.made, h.text = now, append(h.text[:0], bytes.TrimSuffix(header.AppendBytes(nil), lineEnd)...)
+		head.second = second
+		head.text = bytes.TrimSuffix(header.AppendBytes(head.text[:0]), []byte(lineEnd))
 	}
-	b := append(append(append(o.plain[:0], h.text...), headerLocation...), ": "...)
-	b = append(append(append(append(b, target...), lineEnd...), headerCacheControl...), ": "...)
-	o.plain = append(append(b, cache...), lineEnd...)
+	return head.text
 }
 
-var (
-	lineEnd   = []byte("\r\n")
-	lineClose = []byte("Connection: close\r\n")
-)
-
-func setDefaults(header *fasthttp.ResponseHeader, length int) {
-	header.SetNoDefaultContentType(true)
-	header.SetServer(serverName)
-	header.SetContentLength(length)
-}
-
-// append appends the response as the HTTP server writes it.
-func (o *onLoop) append(out []byte, closing bool) []byte {
-	if len(o.plain) > 0 {
-		out = append(out, o.plain...)
-		if closing {
-			out = append(out, lineClose...)
-		}
-		return append(out, lineEnd...)
-	}
-	response := &o.ctx.Response
-	header, body := &response.Header, response.Body()
+// appendEncoded appends the response in the encoder as the HTTP server would write it.
+func (o *onLoop) appendEncoded(out []byte, closing bool) []byte {
+	header, body := &o.encoder.Header, o.encoder.Body()
 	setDefaults(header, len(body))
 	if closing {
 		header.SetConnectionClose()
 	}
-	out = append(out, header.AppendBytes(out[len(out):])...)
+	out = append(out, header.AppendBytes(out[len(out):])...) // AppendBytes overwrites what it is given
 	return append(out, body...)
 }
 
-// serveAtOnce serves a visit unless it may take long. Then nothing has happened yet.
-func (o *onLoop) serveAtOnce() (served bool) {
-	slot := o.server.host.TryAcquire(4 * o.loop)
-	if slot == nil {
-		return false
-	}
-	o.serveIn(slot)
-	return o.served
-}
-
-func (o *onLoop) serveIn(slot *wasm.Slot) {
-	v := &o.server.visits[slot.Index]
-	why := v.begin(o.server, &o.ctx, slot, nil)
-	v.onLoop = o
-	defer v.end() // which sets served: afterwards v belongs to others
-	v.declined = len(why) > 0 || v.claims.expects || v.mayTakeLong()
-	if !v.declined && v.answer == answerNone && v.checkRate() {
-		v.take(afterLink)
-	}
-}
-
-// mayTakeLong takes the first steps of a visit, which have no effects but an answer, and reports
-// whether the others may wait, or take longer than other connections should.
-func (v *visitState) mayTakeLong() bool {
-	if !v.readKey() || !v.lookUp() {
-		return v.server.rates != rates{} // they come first
-	}
-	if !v.chain.IsBrief() || len(v.domain.filters) > 0 || v.record.HasFilters() {
-		return true
-	}
-	if !v.slowPath {
-		return false
-	}
-	quota, _ := v.record.Quota()
-	_, live := v.record.LiveCode()
-	_, links := v.record.Page()
-	return v.preview || quota > 0 || live || links || v.record.PasswordHash() != nil || v.record.Routes().Needs()&link.NeedNumber != 0
+// setDefaults sets what the HTTP server sets in every response.
+func setDefaults(header *fasthttp.ResponseHeader, bodyLength int) {
+	header.SetNoDefaultContentType(true)
+	header.SetServer(serverName)
+	header.SetContentLength(bodyLength)
 }

@@ -5,8 +5,6 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -163,38 +161,6 @@ func passwordThrottle(t *testing.T) {
 	other.want(t, "another address", http.StatusSeeOther, "")
 	if !strings.Contains(other.header.Get("Set-Cookie"), "; Secure") {
 		t.Error("the cookie set over TLS is not Secure")
-	}
-}
-
-// Only a few passwords may wait to be checked, and redirects do not wait for
-// them.
-func TestPasswordsDoNotStarveRedirects(t *testing.T) {
-	t.Parallel()
-	server := newSite(t)
-	putLink(t, server, "secret/door", withPassword("a"))
-	release := server.HoldPasswords()
-	var served, turnedAway atomic.Int32
-	var visitors sync.WaitGroup
-	for range 24 {
-		visitors.Go(func() {
-			got := fetch(t, server, "/secret/door", request{method: "POST", form: "password=a"})
-			switch {
-			case got.status == http.StatusSeeOther:
-				served.Add(1)
-			case got.status == http.StatusServiceUnavailable && got.header.Get("Retry-After") != "":
-				turnedAway.Add(1)
-			default:
-				t.Errorf("status %d", got.status)
-			}
-		})
-	}
-	for turnedAway.Load() < 16 { // the others wait: checking is blocked
-		fetch(t, server, "/plain", request{}).want(t, "meanwhile", http.StatusFound, destination)
-	}
-	release()
-	visitors.Wait()
-	if served.Load() != 8 || turnedAway.Load() != 16 {
-		t.Errorf("%d served, %d turned away", served.Load(), turnedAway.Load())
 	}
 }
 

@@ -36,7 +36,7 @@ func (s *Server) newRelay() *relay {
 	if s.config.Relay == "" {
 		return nil
 	}
-	config := feed.ServerConfig{Source: &relaySource{server: s}, Relay: true, Leaser: &s.leases.feed, Clicks: &s.collector, SealingKey: s.replica.sealingKey, Logger: s.config.Logger.With("part", "relay")}
+	config := feed.ServerConfig{Source: &relaySource{server: s}, Relay: true, Leaser: &s.feedLeases, Clicks: &s.collector, SealingKey: s.replica.HeldSealingKey, Logger: s.config.Logger.With("part", "relay")}
 	if s.identity != nil {
 		config.Named = rpc.Edge
 	}
@@ -142,7 +142,7 @@ func (h *relaySource) ClusterID() string {
 	return cluster
 }
 
-func (h *relaySource) Now() time.Time { return h.server.now() }
+func (h *relaySource) Now() time.Time { return h.server.clock.Now() }
 
 func (h *relaySource) Head() (link.Revision, error) {
 	_, revision := h.server.table.Held()

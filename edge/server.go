@@ -17,98 +17,77 @@ import (
 	"suodi/control/lib/probe"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/identity"
-	"suodi/control/protocol/link"
-	"suodi/control/protocol/list"
-	"suodi/control/protocol/safety"
+	"suodi/edge/answer"
 	"suodi/edge/cert"
 	"suodi/edge/clicks"
+	"suodi/edge/lease"
 	"suodi/edge/limit"
-	"suodi/edge/page"
+	"suodi/edge/replica"
 	"suodi/edge/sales"
 	"suodi/edge/table"
 	"suodi/wasm"
 	"suodi/wasm/visit"
 )
 
-// Limits of a request. Larger ones are answered with 431, 414 and 413.
-const (
-	maxHead = 16 << 10 // bytes of request line and headers
-	maxURI  = 8 << 10  // bytes of the request target
-	maxBody = 4 << 10  // bytes; following a link needs no body
-	maxPost = 64 << 10 // bytes of a POST, which clients repeat at the target of a link with status 307 or 308
-)
-
-// linkTable is the part of the link table that visits use.
-type linkTable interface {
-	// Lookup returns the record of a flat link key; nil when this program cannot serve
-	// the link. It neither waits nor allocates.
-	Lookup(key []byte) (record link.Record, found bool)
-	// Complete reports whether the table has every change that it once had. If not, it finds no link.
-	Complete() bool
-}
-
 // Server is one edge.
 type Server struct {
-	config     Config
-	table      *table.Table
-	links      linkTable // the table, for visits
-	host       *wasm.Host
-	classifier *visit.Classifier
-	pages      *page.Set
-	routing    atomic.Pointer[routingSnapshot] // nil until there is a default domain
-	blocked    atomic.Pointer[safety.Set]      // nil: nothing is blocked
-	lists      atomic.Pointer[list.Sets]
-	clock      clusterClock
-	keys       atomic.Pointer[keys] // of the fleet; nil until its secret is known
-	country    *country.Database
-	zones      link.Zones // of routes
-	passwords  *passwords
-	orders     orderLimits
-	samples    samples
-	traced     chan struct{} // holds one for each visit that is being explained
-	visits     []visitState  // one per slot
-	replica    *replica
-	leases     *leases
-	clicks     *clicks.Recorder // nil: clicks are not counted
-	sales      *sales.Queue
-	customers  [1024]atomic.Uint64 // hashes of their last visits
-	collector  feed.ClickSender    // of the upstream
-	visitors   *visitorKeys
-	codes      codes // of groups
-	metrics    *metrics
-	registry   *prometheus.Registry
+	config   Config
+	identity *identity.Keys // nil: not joined; upstreams must be on this machine
 
-	rates       rates
+	// The cluster's data, which the replica keeps up to date.
+	replica     *replica.Replica
+	table       *table.Table
+	settings    answer.Settings
+	host        *wasm.Host
+	classifier  *visit.Classifier
+	clock       replica.Clock
+	installStep func(name string) // is replica.Config.Step
+	certs       *cert.Store       // nil: no TLS
+
+	// What answers visits, and what they use and leave behind.
+	answerer  *answer.Answerer
+	exchanges sync.Pool // of *exchange
+	country   *country.Database
+	leases    *lease.Leases
+	clicks    *clicks.Recorder // nil: clicks are off, and none are left to send
+	sales     *sales.Queue
+	log       *accessLog // nil: no access log
+	metrics   *metrics
+	registry  *prometheus.Registry
+
+	// The connection to the control plane.
+	follower   follower
+	reporter   *reporter
+	feedLeases feed.Leases
+	lender     lease.Lender // is feedLeases, except in tests
+	collector  feed.ClickSender
+
+	// What the edge serves.
+	http        *fasthttp.Server
 	connections *limit.Connections
-	log         *accessLog  // nil: no access log
-	certs       *cert.Store // nil: no TLS
-	challenges  atomic.Pointer[challenges]
-	consoles    atomic.Pointer[map[string]bool] // names of the console
-	hiding      atomic.Pointer[netip.Addr]      // a proxy that hides visitors; nil: none was seen
-	console     *consoleProxy                   // nil: not configured
-	identity    *identity.Keys                  // nil: not joined; upstreams must be on this machine
+	listen      listeners
+	ring        ringServing
+	admin       *http.Server
+	adminOpen   atomic.Int64  // its connections
+	console     *consoleProxy // nil: not configured
+	relay       *relay        // nil: not a relay
+	probe       *probe.Server
+	handover    *net.UnixListener
 
-	http      *fasthttp.Server
-	admin     *http.Server
-	adminOpen atomic.Int64 // its connections
-	listen    listeners
-	ring      ringServing
-	handover  *net.UnixListener
-	handed    chan struct{} // closed when another process has taken over
-	follower  follower
-	relay     *relay // nil: not a relay
-	probe     *probe.Server
-
+	// Its lifetime.
 	draining atomic.Bool
-	leaving  atomic.Bool // another process answers new connections: see linger
-	stopping atomic.Bool // each response closes its connection
+	leaving  atomic.Bool   // another process answers new connections: see linger
+	stopping atomic.Bool   // each response closes its connection
+	handed   chan struct{} // closed when another process has taken over
 	owned    sync.WaitGroup
-	closing  context.Context // done when the edge is closed
-	cancel   context.CancelFunc
+	cancel   context.CancelFunc // ends the owned goroutines
 	failed   chan error
 	close    sync.Once
 	closeErr error
 }
+
+// isProxy reports whether an address is that of a trusted proxy.
+func (s *Server) isProxy(address netip.Addr) bool { return contains(s.config.Proxies, address) }
 
 // Failed receives errors after which the edge cannot continue; it should then be
 // closed.
@@ -143,11 +122,6 @@ func (s *Server) TLSAddress() string {
 
 // AdminAddress is the address for health and metrics.
 func (s *Server) AdminAddress() string { return s.listen.admin.Addr().String() }
-
-// now returns the cluster's time.
-func (s *Server) now() time.Time {
-	return s.clock.now()
-}
 
 // Drain makes /readyz answer 503, so that load balancers stop sending visits, and
 // returns after the configured DrainDelay. Visits are answered in the meantime.
@@ -195,8 +169,7 @@ func (s *Server) Close() error {
 		s.relay.stop()
 		s.stopFollowing()
 		if s.replica != nil {
-			s.replica.filterInstaller.wait()
-			s.replica.listInstaller.wait()
+			s.replica.Close()
 		}
 		if s.table != nil {
 			errs = append(errs, s.table.Close())

@@ -5,33 +5,46 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"path/filepath"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/valyala/fasthttp"
 
 	"suodi/control/lib/country"
 	"suodi/edge/cert"
+	"suodi/edge/lease"
 	"suodi/edge/limit"
-	"suodi/edge/page"
+	"suodi/edge/replica"
 	"suodi/edge/table"
 	"suodi/wasm"
-	"suodi/wasm/filters"
 	"suodi/wasm/visit"
 )
 
 // Open starts an edge. When it returns, the edge answers at its addresses, with the
 // data that it has on disk.
-func Open(config Config) (server *Server, err error) {
-	config = config.withDefaults()
+func Open(config Config) (*Server, error) { return newServer(config).open() }
+
+// newServer returns an edge of which nothing is open yet.
+func newServer(config Config) *Server {
+	s := &Server{
+		config: config.withDefaults(),
+		failed: make(chan error, 8),
+		handed: make(chan struct{}),
+		cancel: func() {},
+	}
+	s.lender = &s.feedLeases
+	return s
+}
+
+// open starts the edge and returns it, or closes what it has opened.
+func (s *Server) open() (server *Server, err error) {
+	config := s.config
 	if err := config.validate(); err != nil {
 		return nil, err
 	}
-	s := &Server{config: config, failed: make(chan error, 8), handed: make(chan struct{}), cancel: func() {}}
 	var taken *takeover
 	defer func() {
 		if server == nil {
@@ -42,7 +55,8 @@ func Open(config Config) (server *Server, err error) {
 		}
 	}()
 	if config.TakeOver {
-		if s.listen, taken, err = takeOver(config.Dir); errors.Is(err, ErrNotRunning) {
+		s.listen, taken, err = takeOver(config.Dir)
+		if errors.Is(err, ErrNotRunning) {
 			config.Logger.Info("nothing to take over, starting normally", "reason", err)
 		} else if err != nil {
 			return nil, err
@@ -78,78 +92,111 @@ func Open(config Config) (server *Server, err error) {
 }
 
 // prepare creates everything except the listeners.
-func (s *Server) prepare() (err error) {
-	logger := s.config.Logger
-	s.traced = make(chan struct{}, maxTraced)
+func (s *Server) prepare() error {
 	if err := s.openIdentity(); err != nil {
 		return err
 	}
-	if s.host, err = wasm.NewHost(wasm.Config{Go: s.config.GoFilters}); err != nil {
+	if err := s.openData(); err != nil {
+		return err
+	}
+	if err := s.openServices(); err != nil {
+		return err
+	}
+	s.leases = lease.New(lease.Config{
+		Dir:    s.config.Dir,
+		Lender: s.lender,
+		Clock:  &s.clock,
+		Wait:   s.config.LeaseWait,
+		Logger: s.loggerOf("leases"),
+	})
+	if err := s.openReplica(); err != nil {
+		return err
+	}
+	if err := s.openClicks(); err != nil {
+		return err
+	}
+	s.answerer = s.newAnswerer()
+	s.reporter = &reporter{Replica: s.replica, server: s, bootID: rand.Uint64()}
+	s.relay = s.newRelay()
+
+	s.metrics = newMetrics(s)
+	s.registry = prometheus.NewRegistry()
+	s.registry.MustRegister(s.metrics, newDiskMetrics(s.config.Dir))
+	s.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	return nil
+}
+
+func (s *Server) loggerOf(part string) *slog.Logger { return s.config.Logger.With("part", part) }
+
+// openData opens what visits read.
+func (s *Server) openData() (err error) {
+	s.host, err = wasm.NewHost(wasm.Config{Go: s.config.GoFilters})
+	if err != nil {
 		return err
 	}
 	s.table, err = table.Open(table.Config{
-		Dir: filepath.Join(s.config.Dir, "table"), Logger: logger.With("part", "table"), Wait: s.host.Wait, Step: s.config.Step,
+		Dir: filepath.Join(s.config.Dir, "table"), Logger: s.loggerOf("table"), Wait: s.host.Wait, Step: s.config.Step,
 	})
 	if err != nil {
 		return err
 	}
-	s.links = s.table
-	if s.classifier, err = visit.NewClassifier(visit.Config{}); err != nil {
-		return err
-	}
-	s.country, err = country.Open(country.Config{Path: s.config.CountryDB, Logger: logger.With("part", "country")})
+	s.classifier, err = visit.NewClassifier(visit.Config{})
 	if err != nil {
 		return err
 	}
-	s.pages = page.Shared()
-	s.passwords, s.orders = newPasswords(), newOrderLimits()
-	s.rates = newRates(s.config)
-	s.connections = limit.NewConnections(s.config.Connections, s.config.ConnectionsPerAddress, s.trusts)
-	if s.log, err = openAccessLog(s.config.AccessLog, s.config.AccessSample); err != nil {
+	s.country, err = country.Open(country.Config{Path: s.config.CountryDB, Logger: s.loggerOf("country")})
+	return err
+}
+
+// openServices opens what connections need: their limits, the access log, certificates and the console's proxy.
+func (s *Server) openServices() (err error) {
+	s.connections = limit.NewConnections(s.config.Connections, s.config.ConnectionsPerAddress, s.isProxy)
+	s.log, err = openAccessLog(s.config.AccessLog)
+	if err != nil {
 		return err
 	}
 	if s.config.TLS != "" {
-		s.certs, err = cert.Open(cert.Config{Pairs: s.config.Certificates, Now: s.now, Logger: logger.With("part", "cert")})
+		s.certs, err = cert.Open(cert.Config{Pairs: s.config.Certificates, Now: s.clock.Now, Logger: s.loggerOf("cert")})
 		if err != nil {
 			return err
 		}
 	}
 	if s.config.Console != "" {
-		if s.console, err = newConsoleProxy(s.config.Console, logger.With("part", "console")); err != nil {
-			return err
-		}
+		s.console, err = newConsoleProxy(s.config.Console, s.loggerOf("console"))
 	}
-	s.visits = make([]visitState, s.host.Slots())
-	s.registry = prometheus.NewRegistry()
-	s.metrics = newMetrics(s)
-	s.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), s.metrics)
-	s.registry.MustRegister(newDiskMetrics(s.config.Dir))
-	// Links' allow and guard sets are enforced from the start, before any chain is
-	// received.
-	err = s.host.Install(context.Background(), wasm.Plan{Chain: []wasm.Binding{{Name: platformFilter, Module: filters.Platform, Own: true}}})
-	if err != nil {
-		return fmt.Errorf("embedded platform filter: %w", err)
-	}
-	if err := s.openClicks(); err != nil {
-		return err
-	}
-	s.leases = newLeases(s.config.Dir, s.config.LeaseWait)
-	s.leases.setBack = s.clock.setBack
-	s.replica = newReplica(s)
-	s.replica.refresh(everything)
-	s.relay = s.newRelay()
-	return nil
+	return err
+}
+
+// openReplica puts the data on disk in force.
+func (s *Server) openReplica() (err error) {
+	s.replica, err = replica.Open(replica.Config{
+		Dir:          s.config.Dir,
+		EdgeID:       s.config.ID,
+		Upstreams:    len(s.config.Upstream),
+		Epoch:        s.lender.Epoch,
+		Table:        s.table,
+		Settings:     &s.settings,
+		Filters:      s.host,
+		Classifier:   s.classifier,
+		Clock:        &s.clock,
+		Leases:       s.leases,
+		Certificates: s.certs,
+		Identity:     s.identity,
+		Step:         s.installStep,
+		Logger:       s.loggerOf("replica"),
+	})
+	return err
 }
 
 // run starts the edge's goroutines. An edge that takes over first catches up with the
 // previous process, which answers visits until then.
 func (s *Server) run(takesOver bool) {
 	ctx, cancel := context.WithCancel(context.Background())
-	s.closing, s.cancel = ctx, cancel
-	if err := s.leases.ledger.load(); err != nil {
+	s.cancel = cancel
+	if err := s.leases.LoadLedger(); err != nil {
 		s.config.Logger.Warn("cannot read the ledger of served visits, a restored control plane will not get it", "error", err)
 	}
-	s.owned.Go(func() { s.leases.run(ctx, s.now, s.config.Logger.With("part", "leases")) })
+	s.owned.Go(func() { s.leases.Run(ctx) })
 	s.startFollowing()
 	if takesOver {
 		s.catchUp(ctx)
@@ -189,7 +236,7 @@ func (s *Server) run(takesOver bool) {
 		s.owned.Go(func() { s.clicks.Run(ctx) })
 	}
 	s.owned.Go(func() { s.sales.Run(ctx) })
-	s.owned.Go(func() { s.samples.run(ctx) })
+	s.owned.Go(func() { s.answerer.Run(ctx) })
 	s.owned.Go(func() {
 		if err := s.country.Run(ctx); err != nil {
 			s.failed <- err
@@ -208,29 +255,5 @@ func (s *Server) run(takesOver bool) {
 	if s.handover != nil {
 		s.owned.Go(func() { s.awaitHandover(ctx) })
 	}
-	s.owned.Go(func() { s.watchStaleness(ctx) })
-}
-
-// serverName is what responses say about the server.
-const serverName = "suodi"
-
-// newHTTP returns the HTTP server for visits, without a listener.
-func (s *Server) newHTTP() *fasthttp.Server {
-	return &fasthttp.Server{
-		Handler:               s.serve,
-		ErrorHandler:          s.refuseRequest,
-		HeaderReceived:        headReceived,
-		Name:                  serverName,
-		NoDefaultContentType:  true,
-		ReadBufferSize:        maxHead,
-		MaxRequestBodySize:    maxBody,
-		ReadTimeout:           s.config.ReadTimeout,
-		WriteTimeout:          s.config.WriteTimeout,
-		IdleTimeout:           s.config.IdleTimeout,
-		ConnState:             noteIdle,
-		Concurrency:           math.MaxInt32, // the listeners limit connections, see Config.Connections
-		NoDefaultServerHeader: true,
-		CloseOnShutdown:       true,
-		Logger:                slog.NewLogLogger(s.config.Logger.Handler(), slog.LevelDebug),
-	}
+	s.owned.Go(func() { s.replica.WatchStaleness(ctx) })
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"suodi/edge/page"
+	"suodi/edge/answer"
 )
 
 // unreadable is why a request could not be read, as counted in metrics.
@@ -23,7 +23,7 @@ const (
 var unreadableNames = [unreadables]string{"malformed", "head_too_large", "body_too_large", "timeout"}
 
 // refuseRequest answers a request that fasthttp could not read.
-func (s *Server) refuseRequest(ctx *fasthttp.RequestCtx, err error) {
+func (s *Server) refuseRequest(response *fasthttp.Response, err error) {
 	status, why := fasthttp.StatusBadRequest, unreadableMalformed
 	var small *fasthttp.ErrSmallBuffer
 	var network *net.OpError
@@ -36,12 +36,10 @@ func (s *Server) refuseRequest(ctx *fasthttp.RequestCtx, err error) {
 		status, why = fasthttp.StatusRequestTimeout, unreadableTimeout
 	}
 	s.metrics.refused[why].Add(1)
-	ctx.Response.Reset()
-	for _, h := range s.pages.Headers(page.BadRequest) {
-		ctx.Response.Header.Set(h.Name, h.Value)
-	}
-	ctx.SetStatusCode(status)
-	ctx.Response.SetBody(s.pages.Render(nil, page.BadRequest, page.Data{}))
+	var refusal answer.Response
+	s.answerer.Refuse(status, &refusal)
+	response.Reset()
+	writeResponse(response, &refusal)
 }
 
 // headReceived configures how the rest of a request is read after its headers.

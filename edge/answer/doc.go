@@ -1,0 +1,23 @@
+// Package answer answers visits: it turns a Request for a short link into a Response. It must know no socket, disk,
+// gRPC or HTTP server, so that it gives the same answers behind every door, and builds for WebAssembly. A door reads
+// requests and sends responses; package edge has two, the HTTP server and the loops of io_uring. What lies outside,
+// such as links, leases, clicks, sales and countries, is reached through the interfaces in config.go.
+//
+// # Where a visit's status is chosen
+//
+// steps.go lists the steps of a visit in order. Each lets the visit proceed or answers it, and the first that answers
+// decides. Every status is set in status.go, which has one function for each kind of response and begins with a table
+// of which visit gets which status.
+//
+// # Where else to look
+//
+//   - answerer.go has the ways in, message.go the request and the response, and visit.go the state of a visit.
+//   - settings.go and routing.go have what visits read beside the links; package replica fills it from the feed.
+//   - Only forward.go and placeholder.go compose targets: scheme and host are the link's, whatever the visitor sent.
+//   - click.go decides which visits count as clicks, and counts.go counts all of them for metrics.
+//
+// # Slots
+//
+// A visit runs in a slot of the filter host and uses that slot's buffers, so that it allocates nothing. It never waits
+// there. A visit that needs a password checked or a lease granted leaves its slot, waits, and begins again.
+package answer

@@ -1,0 +1,160 @@
+package answer
+
+import (
+	"bytes"
+
+	"suodi/control/protocol/link"
+	"suodi/wasm"
+	"suodi/wasm/abi"
+)
+
+// PlatformFilter is the name of the filter that enforces links' allow and guard sets.
+const PlatformFilter = "platform"
+
+// boundFilter is a filter that the visit's domain or link binds.
+type boundFilter struct {
+	place  int // in the chain
+	params []byte
+}
+
+// filterRoute is the URL to which a filter last routed a visit in this slot. Most filters use few URLs, so it is not
+// validated again while the domains stay the same.
+type filterRoute struct {
+	url         []byte   // validated, in canonical form
+	asGiven     []byte   // by the filter
+	validatedBy *Routing // nil: it must be validated
+}
+
+// bindFilters finds the filters that the domain and the link bind, and returns the facts that they need.
+func (v *visit) bindFilters() (need abi.Facts) {
+	v.boundFilters = v.buffers.boundFilters[:0]
+	for _, filter := range v.domain.filters {
+		need |= v.bindFilter(filter.name, filter.params)
+	}
+	if v.record.HasFilters() {
+		for filter := v.record.Filters(); filter.Next(); {
+			need |= v.bindFilter(filter.Name(), filter.Params())
+		}
+	}
+	return need
+}
+
+// bindFilter binds one filter. A name without an active filter passes all visits.
+func (v *visit) bindFilter(name, params []byte) (need abi.Facts) {
+	place, active := v.chain.Named(name)
+	if !active || len(v.boundFilters) == cap(v.boundFilters) {
+		return 0
+	}
+	v.boundFilters = append(v.boundFilters, boundFilter{place: place, params: params})
+	return v.chain.NeedsAt(place)
+}
+
+// runFilters runs the cluster's chain, then the domain's filters, then the link's, and answers visits that they deny
+// or guide.
+func (v *visit) runFilters() flow {
+	if decided := v.runChain(); !decided {
+		v.runBound()
+	}
+	switch {
+	case v.awaits(): // a limit needs a lease
+		return stop
+	case v.verdict.Err == abi.ErrTooLarge: //nolint:errorlint // Every visit passes here, and the host never wraps it.
+		return v.showBadRequest(statusHeadersTooLarge)
+	case v.verdict.Action == abi.Deny:
+		return v.answerDenied()
+	case v.verdict.Action == abi.Guide:
+		return v.showGuide()
+	}
+	return proceed
+}
+
+// runChain runs the cluster's chain until a filter decides.
+func (v *visit) runChain() (decided bool) {
+	for from := 0; ; from = v.verdict.At + 1 {
+		if v.trace == nil {
+			v.verdict = v.slot.Run(v.chain, from)
+		} else {
+			v.verdict = v.traceChain(from)
+		}
+		if v.verdict.At >= v.chain.Len() {
+			return false
+		}
+		v.checkVerdict()
+		if v.verdict.Action != abi.Pass && !v.isHarmlessFailure() {
+			return true
+		}
+	}
+}
+
+// isHarmlessFailure reports whether the platform filter has failed on a link without sets: it would pass the visit.
+func (v *visit) isHarmlessFailure() bool {
+	name, _ := v.chain.At(v.verdict.At)
+	return v.verdict.Err != nil && name == PlatformFilter && !v.record.HasSets()
+}
+
+// runBound runs the filters that the domain and the link bind, until one decides.
+func (v *visit) runBound() {
+	for _, filter := range v.boundFilters {
+		if v.trace == nil {
+			v.verdict = v.slot.Call(v.chain, filter.place, filter.params)
+		} else {
+			v.verdict = v.traceFilter(filter.place, filter.params)
+		}
+		v.checkVerdict()
+		if v.verdict.Action != abi.Pass {
+			return
+		}
+	}
+}
+
+// checkVerdict validates a filter's verdict. The first failure of a filter is logged; the host counts all.
+func (v *visit) checkVerdict() {
+	if v.verdict.Action == abi.Route {
+		v.checkRoute()
+	}
+	if isFilterFailure(v.verdict.Err) && v.verdict.Filter.Failures() == 1 && v.trace == nil {
+		v.config.Logger.Error("filter failed on a visit", "error", v.verdict.Err)
+	}
+}
+
+// isFilterFailure reports whether a verdict's error comes from a filter that was called.
+func isFilterFailure(err error) bool {
+	switch err { //nolint:errorlint // The host never wraps these.
+	case nil, abi.ErrTooLarge, wasm.ErrWaits, wasm.ErrTripped, wasm.ErrNoInstance:
+		return false
+	}
+	return true
+}
+
+// checkRoute validates the URL to which a filter routes the visit. An invalid one is the filter's failure.
+func (v *visit) checkRoute() {
+	route := &v.filterRoute
+	if v.trace == nil && route.validatedBy == v.routing && bytes.Equal(v.verdict.URL, route.asGiven) {
+		v.slot.Accept(v.chain, &v.verdict)
+		return
+	}
+	route.validatedBy = nil
+	destination, err := link.ParseDestination(string(v.verdict.URL), link.DestinationPolicy{OwnDomains: v.routing.owns})
+	if err != nil {
+		v.failVerdict(err)
+		return
+	}
+	route.url = append(route.url[:0], destination.URL...)
+	if v.trace == nil {
+		route.validatedBy = v.routing
+		route.asGiven = append(route.asGiven[:0], v.verdict.URL...)
+		v.slot.Accept(v.chain, &v.verdict)
+	}
+}
+
+// failVerdict replaces an invalid verdict by that of the filter's fail mode.
+func (v *visit) failVerdict(err error) {
+	if v.trace == nil {
+		v.verdict = v.slot.Fail(v.chain, v.verdict, err)
+	} else {
+		v.verdict = v.traceFailure(err)
+	}
+}
+
+// isRoutedByFilter reports whether a filter has chosen the target.
+func (v *visit) isRoutedByFilter() bool { return v.verdict.Action == abi.Route }

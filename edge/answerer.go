@@ -1,0 +1,63 @@
+package edge
+
+import (
+	"net"
+
+	"suodi/control/lib/country"
+	shared "suodi/control/protocol/clicks"
+	"suodi/edge/answer"
+	"suodi/edge/click"
+	"suodi/edge/clicks"
+	"suodi/edge/sales"
+)
+
+// newAnswerer connects package answer with the edge's parts.
+func (s *Server) newAnswerer() *answer.Answerer {
+	config := answer.Config{
+		ID:             s.config.ID,
+		Links:          s.table,
+		Settings:       &s.settings,
+		Clock:          &s.clock,
+		Leases:         s.leases,
+		Sales:          saleQueue{Queue: s.sales, site: clickSite{s}},
+		Countries:      countries{s.country},
+		Filters:        s.host,
+		Classifier:     s.classifier,
+		LogEvery:       s.config.AccessSample,
+		Proxies:        s.config.Proxies,
+		ProxyProtocol:  s.config.ProxyProtocol,
+		Rate:           s.config.Rate,
+		RatePerAddress: s.config.RatePerAddress,
+		LeaseWait:      s.config.LeaseWait,
+		Logger:         s.config.Logger,
+	}
+	if !s.config.ClicksOff {
+		config.Clicks = s.clicks
+	}
+	if s.log != nil {
+		config.AccessLog = s.log
+	}
+	if s.config.TLS != "" {
+		config.TLSPort = s.tlsPort
+	}
+	return answer.New(config)
+}
+
+// tlsPort returns the port for visitors over TLS; it is empty while the edge does not listen there.
+func (s *Server) tlsPort() string {
+	_, port, _ := net.SplitHostPort(s.TLSAddress())
+	return port
+}
+
+// saleQueue implements answer.Sales.
+type saleQueue struct {
+	*sales.Queue
+	site clicks.Site
+}
+
+func (q saleQueue) Origin(c *click.Click) *shared.Origin { return clicks.Origin(c, q.site) }
+
+// countries implements answer.Countries.
+type countries struct{ *country.Database }
+
+func (c countries) Place(address [16]byte) answer.Place { return answer.Place(c.Lookup(address)) }

@@ -1,0 +1,118 @@
+package lease_test
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+	"time"
+
+	"suodi/edge/lease"
+	"suodi/edge/lease/leasetest"
+)
+
+// Entries survive a restart, even if the edge was killed in the middle of a
+// line, and the file does not grow without bound.
+func TestLedger(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	l, err := lease.OpenLedger(dir)
+	check(t, err)
+	check(t, l.Reported(1))
+	for n := range uint64(5000) {
+		check(t, l.Record(fmt.Sprint("link-", n%3), 7, n))
+		check(t, l.Compact())
+	}
+	check(t, l.Record("link-0", 7, 1)) // known already
+	check(t, l.Record("link-1", 8, 2)) // a recreated link
+	want := map[string]uint64{"link-0": 4998, "link-1": 2, "link-2": 4997}
+	name := filepath.Join(dir, "visits.jsonl")
+	data, err := os.ReadFile(name)
+	check(t, err)
+	if len(data) > 100_000 {
+		t.Errorf("the file has %d bytes for three links", len(data))
+	}
+	check(t, os.WriteFile(name, append(data, `{"key":"bGlu`...), 0o600))
+	for range 2 {
+		l, err = lease.OpenLedger(dir)
+		check(t, err)
+		if got := l.Unreported(2); !maps.Equal(got, want) || l.Unreported(1) != nil {
+			t.Errorf("epoch 2 gets %v, want %v; epoch 1 gets %v", got, want, l.Unreported(1))
+		}
+	}
+	check(t, l.Reported(2))
+	if l.Unreported(2) != nil || len(l.Unreported(3)) != 3 {
+		t.Errorf("afterwards epoch 2 gets %v, epoch 3 %v", l.Unreported(2), l.Unreported(3))
+	}
+}
+
+// While the ledger is compacted, which may take long, leases are recorded and delivered.
+func TestLeaseDoesNotWaitForLedger(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	leases := lease.NewProbe(dir, &leasetest.Lender{})
+	ledger := leases.Ledger()
+	for n := range uint64(4500) {
+		check(t, ledger.Record(fmt.Sprintf("a-link-with-a-long-slug-%04d", n%1500), 7, n))
+	}
+	begun, resume := ledger.SlowDisk()
+	compacted := make(chan error)
+	go func() { compacted <- ledger.Compact() }()
+	<-begun
+	check(t, leases.Request(t.Context(), "a"))
+	if !leases.Visit("a", time.Now()) {
+		t.Error("no visit is served")
+	}
+	recorded := func() {
+		t.Helper()
+		data, err := os.ReadFile(filepath.Join(dir, "visits.jsonl"))
+		check(t, err)
+		if !bytes.Contains(data, []byte(`{"key":"YQ==","next":10,`)) {
+			t.Error("the served visits are not recorded")
+		}
+	}
+	recorded()
+	resume()
+	check(t, <-compacted)
+	recorded()
+}
+
+// Entries that are recorded while the ledger is compacted are kept.
+func TestLedgerIsCompactedMeanwhile(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	l, err := lease.OpenLedger(dir)
+	check(t, err)
+	const links, visits = 1200, 10
+	var recording sync.WaitGroup
+	recording.Go(func() {
+		for n := range uint64(links * visits) {
+			if err := l.Record(fmt.Sprint("link-", n/visits), 7, n%visits+1); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+	recorded := make(chan struct{})
+	go func() { recording.Wait(); close(recorded) }()
+	for done := false; !done; {
+		select {
+		case <-recorded:
+			done = true
+		default:
+		}
+		check(t, l.Compact())
+	}
+	again, err := lease.OpenLedger(dir)
+	check(t, err)
+	for link, n := range again.Unreported(1) {
+		if n != visits {
+			t.Errorf("%s has %d visits after a restart, want %d", link, n, visits)
+		}
+	}
+	if n := len(again.Unreported(1)); n != links {
+		t.Errorf("%d links, want %d", n, links)
+	}
+}
