@@ -3,7 +3,7 @@ import type { Schemas } from '../../api/client';
 
 type Results = Pick<Schemas['Results'], 'breakdowns' | 'days' | 'links' | 'now'>;
 /** A breakdown under what it is a list of. */
-type List = Schemas['Breakdown'] & { of: string };
+export type List = Schemas['Breakdown'] & { of: string };
 
 const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 
