@@ -10,7 +10,7 @@ import { mistakesOf, type Mistake } from './mistake';
 import { beginning, rulesWords as w } from './words';
 
 export type Filter = Schemas['FilterBody'];
-type Way = 'canary' | 'all' | 'promote' | 'back';
+export type Way = 'canary' | 'all' | 'promote' | 'back';
 
 /** Why a version is put in force only when its filter's name is typed. */
 export interface Surprise {
