@@ -48,26 +48,28 @@
 		if (what.startsWith(prefix)) {
 			return w().undoing;
 		}
-		return listed(
-			what
-				.slice(what.indexOf(': ') + 2)
-				.split('; ')
-				.map((part) => {
-					const [verb, ...rest] = part.split(' ');
-					const names = rest.join(' ');
-					return verb === 'set'
-						? names.split(', ').map(fieldName).join(' · ')
-						: verb === 'add'
-							? `+ ${names}`
-							: verb === 'remove'
-								? `− ${names}`
-								: verb === 'delete'
-									? w().do.delete
-									: verb === 'move'
-										? names.replace(' to ', ' → ')
-										: part;
-				}),
-		);
+		const steps = what.slice(what.indexOf(': ') + 2).split('; ');
+		return listed(steps.map(stepTitle));
+	}
+
+	/** What one step of a summary did, such as "set url". */
+	function stepTitle(step: string): string {
+		const [verb, ...rest] = step.split(' ');
+		const names = rest.join(' ');
+		switch (verb) {
+			case 'set':
+				return names.split(', ').map(fieldName).join(' · ');
+			case 'add':
+				return `+ ${names}`;
+			case 'remove':
+				return `− ${names}`;
+			case 'delete':
+				return w().do.delete;
+			case 'move':
+				return names.replace(' to ', ' → ');
+			default:
+				return step;
+		}
 	}
 
 	async function read() {
