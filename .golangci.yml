@@ -72,6 +72,13 @@ linters:
         path-except: "^(\
           control/api/endpoint|\
           control/lib/repeat|\
+          control/protocol/feed/explain|\
+          edge/answer|\
+          edge/click|\
+          edge/lease|\
+          edge/lease/leasetest|\
+          edge/rate|\
+          edge/replica|\
           control/manual|\
           control/api\
           )/[^/]*$"

@@ -36,7 +36,14 @@ func (s *Server) newRelay() *relay {
 	if s.config.Relay == "" {
 		return nil
 	}
-	config := feed.ServerConfig{Source: &relaySource{server: s}, Relay: true, Leaser: &s.feedLeases, Clicks: &s.collector, SealingKey: s.replica.HeldSealingKey, Logger: s.config.Logger.With("part", "relay")}
+	config := feed.ServerConfig{
+		Source:     &relaySource{server: s},
+		Relay:      true,
+		Leaser:     &s.feedLeases,
+		Clicks:     &s.collector,
+		SealingKey: s.replica.HeldSealingKey,
+		Logger:     s.loggerOf("relay"),
+	}
 	if s.identity != nil {
 		config.Named = rpc.Edge
 	}

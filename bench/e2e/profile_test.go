@@ -28,7 +28,7 @@ func TestClusterProfile(t *testing.T) {
 		data, err := io.ReadAll(unpacked)
 		must(t, err)
 		// A profile contains the names of functions as text.
-		name := []byte("suodi/edge.(*visitState)") // on a loop as on a goroutine
+		name := []byte("suodi/edge/answer.(*visit)") // on a loop as on a goroutine
 		if bytes.Contains(data, name) {
 			return
 		}

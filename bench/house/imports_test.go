@@ -38,6 +38,18 @@ var houseLists = []allowed{
 		"an edge needs only the feed and compiled filters: code that it does not link cannot be attacked",
 	},
 	{
+		"suodi/edge/answer",
+		[]string{
+			"suodi/edge/click", "suodi/edge/page", "suodi/edge/rate",
+			"suodi/control/protocol/clicks", "suodi/control/protocol/link", "suodi/control/protocol/list",
+			"suodi/control/protocol/safety", "suodi/control/protocol/sales",
+			"suodi/control/protocol/feed/feedpb", "suodi/control/protocol/feed/explain",
+			"suodi/control/lib/qr/matrix", "suodi/control/lib/repeat",
+			"suodi/wasm", "suodi/wasm/abi", "suodi/wasm/meter", "suodi/wasm/visit/...",
+		},
+		"a visit reaches links, leases and clicks through interfaces, so that it is the same behind every door",
+	},
+	{
 		"suodi/control/protocol/...",
 		[]string{"suodi/control/lib/...", "suodi/wasm/abi", "suodi/wasm/visit/..."},
 		"edges link what both sides must agree on, and nothing of how a control plane works",
@@ -123,6 +135,32 @@ var houseRules = append(featureRules(), []forbidden{
 	{
 		from: "suodi/control/cli/...", except: []string{"suodi/control/cli/up", "suodi/control/cli/daemon"}, to: []string{"suodi/control/protocol/feed/..."},
 		reason: "commands use a control plane through its API; only those that run nodes also join them",
+	},
+	{
+		from: "suodi/edge/answer", through: true,
+		to: []string{
+			"net/http", "github.com/valyala/fasthttp/...", "google.golang.org/grpc/...", "github.com/prometheus/...",
+		},
+		reason: "servers are doors to a visit, and it must build for WebAssembly without them",
+	},
+	{
+		// The filters' runtime and the standard library import these themselves, so only direct imports count.
+		from: "suodi/edge/answer", to: []string{"net", "os/...", "io/fs", "syscall", "golang.org/x/sys/..."},
+		reason: "a visit knows no socket and no disk",
+	},
+	{
+		from: "suodi/control/protocol/feed/feedpb", to: []string{"google.golang.org/grpc/..."}, through: true,
+		reason: "the feed's messages are read where there is no gRPC; its service is in feedrpc",
+	},
+	{
+		from: "suodi/edge/lease/...", through: true,
+		to:     []string{"suodi/edge/replica", "suodi/edge/table", "suodi/edge/wire/...", "github.com/valyala/fasthttp/..."},
+		reason: "leases count keys, whatever table holds the links and whichever door a visit came by",
+	},
+	{
+		from: "suodi/edge/replica", through: true,
+		to:     []string{"suodi/edge/lease", "suodi/edge/wire/...", "github.com/valyala/fasthttp/..."},
+		reason: "a replica applies the feed, and knows no listener",
 	},
 	{
 		from: "suodi/edge/...", to: []string{"runtime/cgo"}, through: true,
@@ -372,6 +410,9 @@ func TestImportRules(t *testing.T) {
 		}, "suodi/edge → suodi/control/protocol/feed → google.golang.org/grpc → github.com/hashicorp/raft: an edge's binary stays small"},
 		{"edge knows rules", map[string]string{"suodi/edge/page": "suodi/wasm/rules"}, "suodi/edge/page → suodi/wasm/rules: an edge needs only"},
 		{"edge knows the control plane", map[string]string{"suodi/edge": "suodi/control"}, "suodi/edge → suodi/control: an edge needs only"},
+		{"a visit knows the table", map[string]string{"suodi/edge/answer": "suodi/edge/table"}, "suodi/edge/answer → suodi/edge/table: a visit reaches"},
+		{"a visit links a server", map[string]string{"suodi/edge/answer": "suodi/edge/page", "suodi/edge/page": "net/http"}, "suodi/edge/answer → suodi/edge/page → net/http: servers are doors"},
+		{"a visit opens files", map[string]string{"suodi/edge/answer": "os"}, "suodi/edge/answer → os: a visit knows no socket"},
 		{"edge uses C", map[string]string{"suodi/edge": "runtime/cgo"}, "suodi/edge → runtime/cgo: an edge's binary is CGO_ENABLED=0"},
 		{"edge imports an unlisted package indirectly", map[string]string{"suodi/edge": "suodi/control/protocol/feed", "suodi/control/protocol/feed": "suodi/control/new"}, "suodi/edge → suodi/control/protocol/feed → suodi/control/new: an edge needs only"},
 		{"the client knows the API's types", map[string]string{"suodi/control/client": "suodi/control/api"}, "suodi/control/client → suodi/control/api: the API's client knows"},

@@ -203,5 +203,11 @@ func TestPasswordsDoNotStarveRedirects(t *testing.T) {
 // hashOf hashes a password with the least possible work.
 func hashOf(password string) string {
 	salt := []byte("saltsaltsaltsalt")
-	return link.PasswordHash{Memory: 8, Passes: 1, Threads: 1, Salt: salt, Hash: argon2.IDKey([]byte(password), salt, 1, 8, 1, 32)}.String()
+	return link.PasswordHash{
+		Memory:  8,
+		Passes:  1,
+		Threads: 1,
+		Salt:    salt,
+		Hash:    argon2.IDKey([]byte(password), salt, 1, 8, 1, 32),
+	}.String()
 }

@@ -71,5 +71,6 @@ func (d *domain) isHome(target []byte) bool {
 	if err != nil {
 		return false
 	}
-	return parsed.Hostname() == home.Hostname() && link.ServesAt(d.baseURL, parsed.Port()) && len(parsed.Path) <= len("/")
+	sameHost := parsed.Hostname() == home.Hostname() && link.ServesAt(d.baseURL, parsed.Port())
+	return sameHost && len(parsed.Path) <= len("/")
 }

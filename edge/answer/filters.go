@@ -2,6 +2,7 @@ package answer
 
 import (
 	"bytes"
+	"slices"
 
 	"suodi/control/protocol/link"
 	"suodi/wasm"
@@ -117,13 +118,12 @@ func (v *visit) checkVerdict() {
 	}
 }
 
+// notCalled are the errors of verdicts for which no filter was called to its end. The host never wraps them.
+var notCalled = []error{abi.ErrTooLarge, wasm.ErrWaits, wasm.ErrTripped, wasm.ErrNoInstance}
+
 // isFilterFailure reports whether a verdict's error comes from a filter that was called.
 func isFilterFailure(err error) bool {
-	switch err { //nolint:errorlint // The host never wraps these.
-	case nil, abi.ErrTooLarge, wasm.ErrWaits, wasm.ErrTripped, wasm.ErrNoInstance:
-		return false
-	}
-	return true
+	return err != nil && !slices.Contains(notCalled, err)
 }
 
 // checkRoute validates the URL to which a filter routes the visit. An invalid one is the filter's failure.

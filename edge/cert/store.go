@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"suodi/control/lib/repeat"
 )
 
 // Config configures a Store; zero means the default.
@@ -104,17 +106,10 @@ func (s *Store) SetSecret(secret []byte) {
 
 // Run checks the files and rotates ticket keys until ctx is done.
 func (s *Store) Run(ctx context.Context) {
-	ticker := time.NewTicker(s.config.PollEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			s.rotate(false)
-			_ = s.Reload() // reported by Status and logged there
-		}
-	}
+	repeat.Every(ctx, s.config.PollEvery, func() {
+		s.rotate(false)
+		_ = s.Reload() // reported by Status and logged there
+	})
 }
 
 // rotate activates the day's ticket keys.

@@ -121,7 +121,8 @@ func (a *adder) add(c *storedClick, from *segment) {
 	}
 	t := traits{
 		attribution: a.attributionOf(&c.Click), day: at.day.number, hour: uint8(at.hour), browser: agent.browser, country: place.country, region: place.region,
-		status: uint32(c.Status), missing: c.Outcome == click.NotFound, bot: c.Bot, platform: c.Platform, os: c.OS, device: c.Device, route: c.Route, share: c.Share,
+		status: uint32(c.Status), missing: c.Outcome == click.NotFound, bot: c.Bot,
+		platform: c.Platform, os: c.OS, device: c.Device, route: c.Route, share: c.Share,
 	}
 	number, found := a.numbers[t]
 	if !found {

@@ -21,17 +21,17 @@ type collector struct {
 
 	// The rest is used by one goroutine.
 	adder   *adder
-	segment *segment   // being read
-	at      uint64     // offset of the next click
-	number  uint64     // of the next click
-	first   uint64     // number of the segment's first click
-	click storedClick      // the last one read
-	read    []*segment // fully read, but needed until the window ends
-	begun   time.Time  // when the window began
-	ends    time.Time  // when the window ends
-	most    int        // the most sums in one of its parts
-	rows    *rows      // nil: the control plane accepts none
-	lost    uint64     // clicks that were lost before rows began
+	segment *segment    // being read
+	at      uint64      // offset of the next click
+	number  uint64      // of the next click
+	first   uint64      // number of the segment's first click
+	click   storedClick // the last one read
+	read    []*segment  // fully read, but needed until the window ends
+	begun   time.Time   // when the window began
+	ends    time.Time   // when the window ends
+	most    int         // the most sums in one of its parts
+	rows    *rows       // nil: the control plane accepts none
+	lost    uint64      // clicks that were lost before rows began
 
 	synced time.Time // when clicks were last synced to disk
 	sentAt time.Time // when the control plane last had received all windows

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 )
 
@@ -143,7 +144,8 @@ func Open(config Config) (*Recorder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("clicks: %w", err)
 	}
-	r := &Recorder{config: config, wake: make(chan struct{}, 1), spool: newSpool(config.Dir, spoolShared{codec, openDisk(!config.PlainDisk), config.Step, &atomic.Int32{}})}
+	spool := newSpool(config.Dir, spoolShared{codec, openDisk(!config.PlainDisk), config.Step, &atomic.Int32{}})
+	r := &Recorder{config: config, wake: make(chan struct{}, 1), spool: spool}
 	if err := r.prepare(); err != nil {
 		return nil, errors.Join(err, r.spool.close(), r.spool.disk.close())
 	}
@@ -206,7 +208,7 @@ func (r *Recorder) prepareAhead(ctx context.Context) {
 			return
 		}
 		if r.prepare() != nil {
-			wait(ctx, collectEvery) // until space is free
+			repeat.Sleep(ctx, collectEvery) // until space is free
 		}
 	}
 }
@@ -351,15 +353,5 @@ func (r *Recorder) Stats() Stats {
 	return Stats{
 		Collected: r.counts.collected.Load(), Dropped: r.counts.dropped.Load(), Lost: r.counts.lost.Load(), Sent: r.counts.sent.Load(),
 		Unsent: unsent, DiskBytes: size, DiskFull: r.counts.diskFull.Load(),
-	}
-}
-
-// wait sleeps until d has passed or ctx ends.
-func wait(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
 	}
 }

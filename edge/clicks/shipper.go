@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 )
 
@@ -174,17 +175,10 @@ var errNoProgress = errors.New("the batch was acknowledged but not counted")
 // adopt takes over the spools of ended processes, and removes old journals, until ctx is
 // done.
 func (s *shipper) adopt(ctx context.Context) {
-	look := time.NewTicker(adoptEvery)
-	defer look.Stop()
-	for {
+	repeat.NowAndEvery(ctx, adoptEvery, func() {
 		s.takeOver(ctx)
 		s.removeOld()
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // HasLeftovers reports whether ended processes have left clicks in a directory.

@@ -25,7 +25,9 @@ type headers struct {
 
 // attributionOf returns the attribution of a click.
 func (a *adder) attributionOf(c *Click) attribution {
-	hash := maphash.Bytes(hashSeed, c.Referrer) ^ bits.RotateLeft64(maphash.Bytes(hashSeed, c.Language), 21) ^ bits.RotateLeft64(maphash.Bytes(hashSeed, c.Query), 42)
+	hash := maphash.Bytes(hashSeed, c.Referrer) ^
+		bits.RotateLeft64(maphash.Bytes(hashSeed, c.Language), 21) ^
+		bits.RotateLeft64(maphash.Bytes(hashSeed, c.Query), 42)
 	recent := &a.headers.recent[hash%uint64(len(a.headers.recent))]
 	if recent.hash == hash {
 		return recent.attribution

@@ -109,7 +109,10 @@ func TestLoweredQuota(t *testing.T) {
 func TestBudgetLeaseAllocs(t *testing.T) {
 	leases := lease.NewProbe(t.TempDir(), &goneLender{})
 	key := []byte("go.example\x00a")
-	leases.GiveLease(key, &feedpb.Lease{Id: 1, To: 1 << 40, CreatedAt: 7, ExpiresAt: time.Now().Add(time.Hour).UnixNano()})
+	leases.GiveLease(
+		key,
+		&feedpb.Lease{Id: 1, To: 1 << 40, CreatedAt: 7, ExpiresAt: time.Now().Add(time.Hour).UnixNano()},
+	)
 	if n := testing.AllocsPerRun(100, func() {
 		if !leases.TakeVisit(key, 1<<41, 7) {
 			t.Error("no visit is left")

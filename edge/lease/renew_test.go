@@ -98,7 +98,11 @@ func TestVisitsDoNotWaitForReturns(t *testing.T) {
 // to the end of the queue.
 func TestVisitsKeepTheirTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		leases := lease.NewProbeWithWait(t.TempDir(), &leasetest.Lender{Delay: 10 * time.Millisecond, Leaser: leasetest.Leaser{Places: 1}}, time.Minute)
+		leases := lease.NewProbeWithWait(
+			t.TempDir(),
+			&leasetest.Lender{Delay: 10 * time.Millisecond, Leaser: leasetest.Leaser{Places: 1}},
+			time.Minute,
+		)
 		defer leases.Start()()
 		const visits, most = 100, 30 // the order of two woken visits is random
 		var mu sync.Mutex
@@ -130,7 +134,8 @@ func TestVisitsKeepTheirTurn(t *testing.T) {
 func TestLeaseOfRecreatedLink(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		leases, start := lease.NewProbe(t.TempDir(), &leasetest.Lender{Leaser: leasetest.Leaser{Created: 9}}), time.Now()
+		leases := lease.NewProbe(t.TempDir(), &leasetest.Lender{Leaser: leasetest.Leaser{Created: 9}})
+		start := time.Now()
 		check(t, leases.Request(t.Context(), "a"))
 		for after, requests := range []int{0, 0, 1} {
 			if leases.Visit("a", start.Add(time.Duration(after)*700*time.Millisecond)); leases.Waiting() != requests {
@@ -183,7 +188,8 @@ func TestLostLeaseIsRequestedAgain(t *testing.T) {
 // A link is remembered for as long as the control plane may keep a lost lease of it.
 func TestLostLeaseIsRemembered(t *testing.T) {
 	t.Parallel()
-	for _, visited := range []bool{true, false} { // leases are also requested for previews and by an edge that takes over
+	// Leases are also requested without a visit: for previews, and by an edge that takes over.
+	for _, visited := range []bool{true, false} {
 		leases, start := lostLease(t, &leasetest.Lender{Recalls: true}), time.Now()
 		if visited {
 			leases.Visit("lost", start)
@@ -244,7 +250,8 @@ func TestClosingEdgeRepeatsRequests(t *testing.T) {
 		synctest.Wait() // until the request hangs
 		check(t, leases.Pause())
 		stop()
-		if rests := lends.Returned(); !slices.ContainsFunc(rests, func(rest *feedpb.LeaseRest) bool { return string(rest.GetKey()) == "requested" }) {
+		isRequested := func(rest *feedpb.LeaseRest) bool { return string(rest.GetKey()) == "requested" }
+		if rests := lends.Returned(); !slices.ContainsFunc(rests, isRequested) {
 			t.Errorf("returned are %v", rests)
 		}
 	})

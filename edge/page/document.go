@@ -58,8 +58,10 @@ const (
 )
 
 var slotNames = [slots]string{
-	"short", "platform", "reason", "app", "target", "host", "host-ascii", "title", "text", "image", "card-title", "card-text", "created", "opens", "instant", "report",
-	"wrong", "ipad", "brand", "footer", "choices", "code", "choose", "join", "pass", "again", "wechat", "other-app", "days", "hours", "minutes", "seconds", "millis", "wait",
+	"short", "platform", "reason", "app", "target", "host", "host-ascii", "title", "text", "image",
+	"card-title", "card-text", "created", "opens", "instant", "report",
+	"wrong", "ipad", "brand", "footer", "choices", "code", "choose", "join", "pass", "again",
+	"wechat", "other-app", "days", "hours", "minutes", "seconds", "millis", "wait",
 	"note-mixed", "note-look-alike", "note-elsewhere", "note-plain", "note-app", "note-password",
 }
 

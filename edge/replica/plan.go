@@ -173,21 +173,6 @@ func (p *plan) lastKnownGood() []goodFilter {
 	return all
 }
 
-// markInactive marks the versions that are not active after the host refused the whole plan and
-// kept the previous one.
-func (p *plan) markInactive(uses []wasm.Use, reason error) {
-	for filter := range p.each {
-		for canary, version := range map[bool]*planVersion{false: &filter.current, true: &filter.canary} {
-			runs := slices.IndexFunc(uses, func(u wasm.Use) bool { return u.Name == filter.name && u.Canary == canary })
-			switch {
-			case version.err != nil || version.module == nil:
-			case runs < 0 || uses[runs].Filter.Hash() != wasm.HashOf(version.module):
-				version.err, version.module = reason, nil
-			}
-		}
-	}
-}
-
 // wasm converts the plan for the filter host.
 func (p *plan) wasm() wasm.Plan {
 	return wasm.Plan{Chain: bindingsOf(p.chain), Named: bindingsOf(p.named)}
@@ -199,14 +184,39 @@ func bindingsOf(list []*planned) (bindings []wasm.Binding) {
 			continue // that is the same as a filter that passes
 		}
 		binding := wasm.Binding{
-			Name: filter.name, Version: filter.current.number, Module: filter.current.module, Params: filter.params, Own: filter.current.shipped,
+			Name:    filter.name,
+			Version: filter.current.number,
+			Module:  filter.current.module,
+			Params:  filter.params,
+			Own:     filter.current.shipped,
 		}
 		if filter.share > 0 {
 			binding.Canary = &wasm.Canary{
-				Version: filter.canary.number, Module: filter.canary.module, Share: filter.share, Own: filter.canary.shipped,
+				Version: filter.canary.number,
+				Module:  filter.canary.module,
+				Share:   filter.share,
+				Own:     filter.canary.shipped,
 			}
 		}
 		bindings = append(bindings, binding)
 	}
 	return bindings
+}
+
+// markInactive marks the versions that are not active after the host refused the whole plan and kept the previous one.
+func (p *plan) markInactive(uses []wasm.Use, reason error) {
+	for filter := range p.each {
+		for isCanary, version := range map[bool]*planVersion{false: &filter.current, true: &filter.canary} {
+			if version.err != nil || version.module == nil {
+				continue
+			}
+			at := slices.IndexFunc(uses, func(use wasm.Use) bool {
+				return use.Name == filter.name && use.Canary == isCanary
+			})
+			if at < 0 || uses[at].Filter.Hash() != wasm.HashOf(version.module) {
+				version.err = reason
+				version.module = nil
+			}
+		}
+	}
 }

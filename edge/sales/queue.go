@@ -23,6 +23,7 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed/feedpb"
 )
@@ -88,21 +89,15 @@ func (q *Queue) Add(sale *feedpb.Sale) (err error) {
 
 // Run sends sales until ctx ends.
 func (q *Queue) Run(ctx context.Context) {
-	ticker := time.NewTicker(sendEvery)
-	defer ticker.Stop()
 	defer q.rotate()
-	for failed := false; ; {
+	failed := false
+	repeat.NowAndEvery(ctx, sendEvery, func() {
 		err := q.send(ctx)
 		if err != nil && !failed && ctx.Err() == nil {
 			q.logger.Warn("cannot send sales, retrying", "error", err)
 		}
 		failed = err != nil
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	})
 }
 
 // rotate closes the file of new sales, and makes it the one to be sent unless there still is one.

@@ -6,12 +6,16 @@ import (
 	"suodi/control/protocol/feed/explain"
 )
 
-// The explanation of a visit, as package explain defines it.
 type (
-	Explanation     = explain.Explanation
+	// Explanation says what response a visit would get, and why.
+	Explanation = explain.Explanation
+	// ExplainedFilter is the decision of one filter on a visit.
 	ExplainedFilter = explain.ExplainedFilter
-	ExplainedStep   = explain.ExplainedStep
+	// ExplainedStep is one step of a visit.
+	ExplainedStep = explain.ExplainedStep
+	// ExplainedTarget says where a visit would go.
 	ExplainedTarget = explain.ExplainedTarget
+	// ExplainedNumber is the number of a visit that routes are matched against.
 	ExplainedNumber = explain.ExplainedNumber
 )
 

@@ -219,8 +219,9 @@ func (s *settings) config(logger *slog.Logger) (edge.Config, error) {
 		return edge.Config{}, fmt.Errorf("--join must be the token alone; specify the control node's address as --upstream %s; %w", at, errUsage)
 	}
 	config := edge.Config{
-		Dir: s.Data, ID: s.ID, Listen: s.Listen, Admin: s.Admin, Probe: s.Probe, ProbeToken: s.ProbeToken, Upstream: s.Upstream, Relay: s.Relay, Join: join, Secret: s.Secret, TLS: s.TLS, Console: s.Console, TakeOver: s.takeOver,
-		ProxyProtocol: s.ProxyProtocol, RatePerAddress: s.RatePerAddress, Rate: s.Rate,
+		Dir: s.Data, ID: s.ID, Listen: s.Listen, Admin: s.Admin, Probe: s.Probe, ProbeToken: s.ProbeToken,
+		Upstream: s.Upstream, Relay: s.Relay, Join: join, Secret: s.Secret, TLS: s.TLS, Console: s.Console,
+		TakeOver: s.takeOver, ProxyProtocol: s.ProxyProtocol, RatePerAddress: s.RatePerAddress, Rate: s.Rate,
 		ConnectionsPerAddress: s.ConnectionsPerAddress, Connections: s.Connections,
 		IOUring: s.IOUring, GoFilters: s.GoFilters, CountryDB: s.CountryDB, AccessLog: s.AccessLog, AccessSample: s.AccessSample,
 		ClicksOff: !s.Clicks, ClickBytes: int64(s.ClicksDisk) << 20,

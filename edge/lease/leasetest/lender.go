@@ -42,7 +42,11 @@ func (l *Leaser) Lease(_ context.Context, _ string, claims []*feedpb.LeaseClaim)
 	for range claims {
 		l.last++
 		leases = append(leases, &feedpb.Lease{
-			Id: l.last, From: places * (l.last - 1), To: places * l.last, CreatedAt: l.Created, ExpiresAt: until.UnixNano(),
+			Id:        l.last,
+			From:      places * (l.last - 1),
+			To:        places * l.last,
+			CreatedAt: l.Created,
+			ExpiresAt: until.UnixNano(),
 		})
 	}
 	return leases, nil

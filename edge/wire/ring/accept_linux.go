@@ -70,7 +70,8 @@ func (l *Listener) accept() {
 // next returns the next connection's socket, and its address in peer.
 func (l *Listener) next() (int, error) {
 	length := uint32(unsafe.Sizeof(l.peer))
-	fd, _, errno := unix.RawSyscall6(unix.SYS_ACCEPT4, uintptr(l.fd), uintptr(unsafe.Pointer(&l.peer)), uintptr(unsafe.Pointer(&length)), unix.SOCK_CLOEXEC, 0, 0)
+	fd, _, errno := unix.RawSyscall6(unix.SYS_ACCEPT4, uintptr(l.fd),
+		uintptr(unsafe.Pointer(&l.peer)), uintptr(unsafe.Pointer(&length)), unix.SOCK_CLOEXEC, 0, 0)
 	if errno != 0 {
 		return -1, errno
 	}
