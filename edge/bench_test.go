@@ -198,3 +198,47 @@ func BenchmarkServe(b *testing.B) {
 		}
 	})
 }
+
+// newLoopVisit returns a function that answers a browser's request as a loop of io_uring does, from the received bytes
+// to those that are sent. It reports whether the loop has answered.
+func newLoopVisit(tb testing.TB, server *edge.Server, path string) (visit func() bool) {
+	tb.Helper()
+	received := newVisitor(tb, server, path, agent(tb, "chrome-android")).ctx.Request.Header.Header()
+	loop := server.Loop()
+	var out []byte
+	return func() bool {
+		var answered int
+		out, answered, _ = loop.Answer(stubConn{}, received, out[:0])
+		return answered == len(received)
+	}
+}
+
+// loopPaths are visits that loops answer: a plain redirect, another one, and a page.
+var loopPaths = []string{"plain", "fallback", "nowhere"}
+
+func TestBudgetLoopAllocs(t *testing.T) {
+	server := newSite(t)
+	for _, path := range loopPaths {
+		visit := newLoopVisit(t, server, "/"+path)
+		answered := true
+		if n := testing.AllocsPerRun(100, func() { answered = visit() && answered }); n != 0 || !answered {
+			t.Errorf("%s: %v allocations, want none; answered on the loop: %t", path, n, answered)
+		}
+	}
+}
+
+// BenchmarkLoop times a visit on a loop of io_uring, with reading the request and writing the response.
+func BenchmarkLoop(b *testing.B) {
+	server := newSite(b)
+	for _, path := range loopPaths {
+		b.Run(path, func(b *testing.B) {
+			visit := newLoopVisit(b, server, "/"+path)
+			b.ReportAllocs()
+			for b.Loop() {
+				if !visit() {
+					b.Fatal("the loop leaves the visit to the HTTP server")
+				}
+			}
+		})
+	}
+}

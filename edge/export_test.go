@@ -22,6 +22,7 @@ import (
 	"suodi/edge/lease"
 	"suodi/edge/lease/leasetest"
 	"suodi/edge/replica"
+	"suodi/edge/wire/ring"
 )
 
 // Offline returns an edge that neither listens nor follows a feed: tests act as
@@ -251,3 +252,6 @@ func (s *Server) hold(step string) (release func()) {
 	s.lender.(*testPlane).held.Store(step, released)
 	return func() { close(released) }
 }
+
+// Loop returns what answers for a loop of io_uring.
+func (s *Server) Loop() ring.Answerer { return s.newOnLoop(0) }
