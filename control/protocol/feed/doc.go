@@ -3,6 +3,9 @@
 // side. It must know neither how the control plane stores its state (it sees
 // only a Source) nor what an edge does with the data (a Replica).
 //
+// The messages are in package feedpb, and the explanation of a visit is in package explain. Neither
+// needs gRPC, whose service is in package feedrpc.
+//
 // # Buckets
 //
 // An edge's data consists of keys and values in numbered buckets. Buckets 0 to
