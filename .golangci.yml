@@ -71,6 +71,8 @@ linters:
       - linters: [lll, gocognit, nestif]
         path-except: "^(\
           control/api/endpoint|\
+          control/feature/partners/commission|\
+          control/feature/partners|\
           control/lib/repeat|\
           control/protocol/feed/explain|\
           edge/answer|\

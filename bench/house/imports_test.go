@@ -419,8 +419,8 @@ func TestImportRules(t *testing.T) {
 		{"the command line knows the API", map[string]string{"suodi/control/cli/links": "suodi/control/api"}, "suodi/control/cli/links → suodi/control/api: only a node serves"},
 		{
 			"a rule knows requests",
-			map[string]string{"suodi/control/feature/partners/partner": "suodi/control/api/endpoint"},
-			"suodi/control/feature/partners/partner → suodi/control/api/endpoint: a feature's rules know no request",
+			map[string]string{"suodi/control/feature/partners/commission": "suodi/control/api/endpoint"},
+			"suodi/control/feature/partners/commission → suodi/control/api/endpoint: a feature's rules know no request",
 		},
 		{
 			"features use each other out of order",

@@ -23,7 +23,7 @@ func (a *API) Run(ctx context.Context) {
 	tasks.Go(func() { s.people.SendLetters(ctx) })
 	tasks.Go(func() { s.campaigns.AnnounceUntil(ctx) })
 	tasks.Go(func() { s.customers.ReadAudiences(ctx) })
-	tasks.Go(func() { s.partners.ReadOwed(ctx) })
+	tasks.Go(func() { s.partners.KeepLedgers(ctx) })
 	tasks.Go(func() { s.keepEndingRevoked(ctx) })
 	tasks.Go(func() { s.keepStoringUses(ctx, a.noteEvery) })
 	tasks.Wait()

@@ -33,6 +33,13 @@ const (
 	commissionOf, commissionsAt = 'p', 'o'
 )
 
+// A commission's verdict says what a person has decided about its order. Changing these breaks compatibility.
+const (
+	VerdictUndecided uint32 = 0
+	VerdictCounts    uint32 = 1
+	VerdictRejected  uint32 = 2
+)
+
 // Partner is somebody who gets a share of what is sold through their links.
 type Partner struct {
 	*statepb.Partner

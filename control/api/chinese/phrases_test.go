@@ -125,7 +125,9 @@ func calledName(call *ast.CallExpr) string {
 }
 
 // speaking names the packages of rules all of whose errors are shown to users as they are.
-var speaking = []string{}
+var speaking = []string{
+	"commission",
+}
 
 // refusal returns what the API makes of the names of things that the state lacks, or has too many of.
 func refusal(why string, of ast.Expr) []string {

@@ -116,7 +116,7 @@ func (j *judging) breakDown(ctx context.Context) error {
 				if by == clicks.Bot && row.Value != stats.Without { // why it is taken for one
 					portion.Name = cmp.Or(platforms[row.Value], endpoint.ToReader(ctx, row.Value))
 				} else if e != nil {
-					portion.Orders, portion.Values, portion.Minutes = e.orders, Values(e.money), e.half()
+					portion.Orders, portion.Values, portion.Minutes = e.orders, campaign.ValuesOf(e.money), e.half()
 				}
 				b.Values = append(b.Values, portion)
 			}

@@ -15,7 +15,6 @@ import (
 	"suodi/control/feature/stats/report"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/link"
-	"suodi/control/protocol/sales"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -185,19 +184,6 @@ func (e *earned) half() *int {
 	return nil
 }
 
-func Values(money map[string]int64) []campaign.Value {
-	all := []campaign.Value{}
-	for currency, amount := range money {
-		if amount != 0 {
-			all = append(all, campaign.Value{Currency: currency, Amount: float64(amount) / sales.Scale})
-		}
-	}
-	slices.SortFunc(all, func(a, b campaign.Value) int {
-		return cmp.Or(cmp.Compare(b.Amount, a.Amount), strings.Compare(a.Currency, b.Currency))
-	})
-	return all
-}
-
 // addSales adds the orders of both periods, which are read at once.
 func (j *judging) addSales(ctx context.Context) error {
 	var selling []link.Key // on one day: most links that sell do so on all
@@ -241,11 +227,11 @@ func (j *judging) addSales(ctx context.Context) error {
 		}
 	}
 	for _, p := range j.places {
-		p.Orders, p.Unconfirmed, p.Values, p.Minutes = p.earned.orders, p.earned.unconfirmed, Values(p.earned.money), p.earned.half()
+		p.Orders, p.Unconfirmed, p.Values, p.Minutes = p.earned.orders, p.earned.unconfirmed, campaign.ValuesOf(p.earned.money), p.earned.half()
 		p.earned.correct(&p.People, &p.Bots)
 	}
-	j.out.Now.Orders, j.out.Now.Unconfirmed, j.out.Now.Values, j.out.Minutes = now.orders, now.unconfirmed, Values(now.money), now.half()
-	j.out.Before.Orders, j.out.Before.Unconfirmed, j.out.Before.Values = before.orders, before.unconfirmed, Values(before.money)
+	j.out.Now.Orders, j.out.Now.Unconfirmed, j.out.Now.Values, j.out.Minutes = now.orders, now.unconfirmed, campaign.ValuesOf(now.money), now.half()
+	j.out.Before.Orders, j.out.Before.Unconfirmed, j.out.Before.Values = before.orders, before.unconfirmed, campaign.ValuesOf(before.money)
 	now.correct(&j.out.Now.People, &j.out.Now.Bots)
 	before.correct(&j.out.Before.People, &j.out.Before.Bots)
 	return cmp.Or(err, failed)

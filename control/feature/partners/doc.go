@@ -1,3 +1,3 @@
-// Package partners is the API of partners, their statements and their payments. Below it, partner works out what they
-// are owed.
+// Package partners is the API of partners, their statements and their payments. Below it, package commission
+// calculates their commissions, what they are owed, and what a payment settles.
 package partners

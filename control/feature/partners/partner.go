@@ -9,6 +9,7 @@ import (
 
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/partners/commission"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/sales"
@@ -17,6 +18,19 @@ import (
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
+
+// The terms of a partner for whom a request names none. The tags of PartnerFields repeat them.
+const (
+	defaultPercent    = 10
+	defaultWindowDays = 30
+	defaultHoldDays   = 14
+)
+
+// basisPointsPerPercent converts the API's percentages to the shares that are stored.
+const basisPointsPerPercent = 100
+
+// errNoPartner is the same for partners who do not exist and for those of others.
+var errNoPartner = endpoint.Problem(http.StatusNotFound, "there is no such partner")
 
 // PartnerFields are the fields of a partner that requests set.
 type PartnerFields struct {
@@ -48,78 +62,118 @@ type listPartnersOutput struct {
 	}
 }
 
+// partnerStatus is a partner, and whether their page is paused.
+type partnerStatus = endpoint.MandateStatus[state.Partner]
+
 func (s *Service) registerPartners(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation(
-		"list-partners", "GET /v1/partners", "partners",
-		"List the partners",
-	), func(ctx context.Context, in *endpoint.ObjectPage) (*listPartnersOutput, error) {
-		return endpoint.ListPage(s.Core, func(r raftstore.Reader, after string, limit int) ([]endpoint.MandateStatus[state.Partner], error) {
-			some, err := state.Partners(r, after, limit, endpoint.CallerOf(ctx).Grant().OfEditedDomains().Reaches)
-			if err != nil {
-				return nil, err
-			}
-			return endpoint.CheckMandates(state.NewMandates(r, s.Now()), some)
-		}, s.showPartner, func(out *listPartnersOutput) (*[]partnerBody, *string) {
-			return &out.Body.Partners, &out.Body.NextCursor
-		})(ctx, in)
-	})
-	get := func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[partnerBody], error) {
-		find := func(r raftstore.Reader, name string) (*endpoint.MandateStatus[state.Partner], error) {
-			p, err := seePartner(ctx, r, name)
-			if p == nil {
-				return nil, err
-			}
-			return endpoint.CheckMandate(state.NewMandates(r, s.Now()), p)
-		}
-		return endpoint.GetOne(s.Core, "partner", find, s.showPartner)(ctx, in)
-	}
-	endpoint.Register(to, endpoint.Operation(
-		"get-partner", "GET /v1/partners/{name}", "partners",
-		"Show a partner",
-	), get)
+	list := endpoint.Operation("list-partners", "GET /v1/partners", "partners", "List the partners")
+	endpoint.Register(to, list, s.listPartners)
+
+	get := endpoint.Operation("get-partner", "GET /v1/partners/{name}", "partners", "Show a partner")
+	endpoint.Register(to, get, s.getPartner)
+
 	put := endpoint.Operation(
 		"put-partner", "PUT /v1/partners/{name}", "partners",
 		"Create a partner, or replace the one with this name",
 	)
 	put.Description = "A partner gets a share of the orders that came through their links and were confirmed by the shop. There is only one level, and nothing is paid for clicks or shares, because platforms ban domains for that."
-	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/partners", s.putPartner, get))
+	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/partners", s.putPartner, s.getPartner))
+
 	remove := endpoint.Operation(
 		"delete-partner", "DELETE /v1/partners/{name}", "partners",
 		"Delete a partner who is owed nothing",
 	)
 	remove.DefaultStatus = http.StatusNoContent
 	endpoint.Register(to, remove, s.deletePartner)
-	endpoint.Register(to, endpoint.AdoptOperation("partner", "Adopt a partner, so that their page opens with your rights"), endpoint.AdoptOne(s.Core, adoptPartner, get))
-	s.registerStatements(to)
+
+	adopt := endpoint.AdoptOperation("partner", "Adopt a partner, so that their page opens with your rights")
+	endpoint.Register(to, adopt, endpoint.AdoptOne(s.Core, adoptPartner, s.getPartner))
 }
 
-// seePartner returns a partner whom the caller may see.
-func seePartner(ctx context.Context, r raftstore.Reader, name string) (*state.Partner, error) {
-	p, err := state.GetPartner(r, name)
-	if p != nil && !endpoint.CallerOf(ctx).Grant().OfEditedDomains().Reaches(p.GetDomain()) {
-		p = nil
+// managedDomains returns a function that reports whether the caller manages the partners of a domain.
+func managedDomains(ctx context.Context) func(domain string) bool {
+	return endpoint.CallerOf(ctx).Grant().OfEditedDomains().Reaches
+}
+
+// findPartner returns a partner whom the caller may see, or nil.
+func findPartner(ctx context.Context, r raftstore.Reader, name string) (*state.Partner, error) {
+	partner, err := state.GetPartner(r, name)
+	if partner == nil || !managedDomains(ctx)(partner.GetDomain()) {
+		return nil, err
 	}
-	return p, err
+	return partner, err
 }
 
-func (s *Service) showPartner(view *catalog.View, found *endpoint.MandateStatus[state.Partner]) (partnerBody, error) {
-	p := found.Object
-	terms := p.GetTerms()[len(p.GetTerms())-1]
+// requirePartner returns a partner whom the caller may see, or errNoPartner.
+func requirePartner(ctx context.Context, r raftstore.Reader, name string) (*state.Partner, error) {
+	partner, err := findPartner(ctx, r, name)
+	if err == nil && partner == nil {
+		return nil, errNoPartner
+	}
+	return partner, err
+}
+
+func (s *Service) listPartners(ctx context.Context, in *endpoint.ObjectPage) (*listPartnersOutput, error) {
+	page := func(r raftstore.Reader, after string, limit int) ([]partnerStatus, error) {
+		partners, err := state.Partners(r, after, limit, managedDomains(ctx))
+		if err != nil {
+			return nil, err
+		}
+		return endpoint.CheckMandates(state.NewMandates(r, s.Now()), partners)
+	}
+	fields := func(out *listPartnersOutput) (*[]partnerBody, *string) {
+		return &out.Body.Partners, &out.Body.NextCursor
+	}
+	return endpoint.ListPage(s.Core, page, s.showPartner, fields)(ctx, in)
+}
+
+func (s *Service) getPartner(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[partnerBody], error) {
+	find := func(r raftstore.Reader, name string) (*partnerStatus, error) {
+		partner, err := findPartner(ctx, r, name)
+		if partner == nil {
+			return nil, err
+		}
+		return endpoint.CheckMandate(state.NewMandates(r, s.Now()), partner)
+	}
+	return endpoint.GetOne(s.Core, "partner", find, s.showPartner)(ctx, in)
+}
+
+func (s *Service) showPartner(view *catalog.View, status *partnerStatus) (partnerBody, error) {
+	partner := status.Object
+	terms := currentTerms(partner)
 	return partnerBody{
-		Name: p.GetName(),
+		Name: partner.GetName(),
 		PartnerFields: PartnerFields{
-			Title: p.GetTitle(), Domain: p.GetDomain(), Space: p.GetSpace(), Customer: p.GetCustomer(), Payout: p.GetPayout(),
-			Share: float64(terms.GetShare()) / 100, Window: terms.GetWindow(), Hold: terms.GetHold(), Paused: p.GetPaused(),
+			Title:    partner.GetTitle(),
+			Domain:   partner.GetDomain(),
+			Space:    partner.GetSpace(),
+			Share:    percentOf(terms),
+			Window:   terms.GetWindow(),
+			Hold:     terms.GetHold(),
+			Customer: partner.GetCustomer(),
+			Payout:   partner.GetPayout(),
+			Paused:   partner.GetPaused(),
 		},
-		Tag:      state.PartnerTag + p.GetName(),
-		URL:      s.ConsoleURL + "/partner#" + p.GetName() + "." + p.GetSecret(),
-		Orphaned: found.Orphaned,
-		Changed:  endpoint.ChangedOf(view.Actors, p, p.Revision),
+		Tag:      state.PartnerTag + partner.GetName(),
+		URL:      s.ConsoleURL + "/partner#" + partner.GetName() + "." + partner.GetSecret(),
+		Orphaned: status.Orphaned,
+		Changed:  endpoint.ChangedOf(view.Actors, partner, partner.Revision),
 	}, nil
 }
 
+// currentTerms returns the terms that apply to new orders.
+func currentTerms(partner *state.Partner) *statepb.PartnerTerms {
+	terms := partner.GetTerms()
+	return terms[len(terms)-1]
+}
+
+// percentOf returns the partner's share of an order's value.
+func percentOf(terms *statepb.PartnerTerms) float64 {
+	return float64(terms.GetShare()) / basisPointsPerPercent
+}
+
 func adoptPartner(ctx context.Context, r raftstore.Reader, name string) ([]*statepb.Adopt, error) {
-	if _, err := partnerFor(ctx, r, name); err != nil {
+	if _, err := requirePartner(ctx, r, name); err != nil {
 		return nil, err
 	}
 	return []*statepb.Adopt{{Kind: "partner", Name: name}}, nil
@@ -142,55 +196,73 @@ func (s *Service) checkPartnerPlace(ctx context.Context, name string, place auth
 		case old.GetDomain() != place.Domain:
 			return endpoint.Problem(http.StatusConflict, "partner "+name+" is on another domain; choose another name")
 		case place.Space != "" && place.Space != old.GetSpace():
-			return endpoint.FieldProblem(http.StatusConflict, "space", place.Space, "is not the place of this partner, which was fixed when they were created; choose another name")
+			return endpoint.FieldProblem(http.StatusConflict, "space", place.Space,
+				"is not the place of this partner, which was fixed when they were created; choose another name")
 		}
 		return nil
 	})
 }
 
-func (s *Service) putPartner(ctx context.Context, in *endpoint.PutInput[PartnerFields], expected *feedpb.Revision) (*statepb.Operation, error) {
-	f := &in.Body
-	domain, err := s.customers.CustomerDomain(ctx, f.Domain)
+func (s *Service) putPartner(
+	ctx context.Context, in *endpoint.PutInput[PartnerFields], expected *feedpb.Revision,
+) (*statepb.Operation, error) {
+	fields := &in.Body
+	domain, err := s.customers.CustomerDomain(ctx, fields.Domain)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkPartnerPlace(ctx, in.Name, auth.Place{Domain: domain, Space: f.Space}); err != nil {
+	if err := s.checkPartnerPlace(ctx, in.Name, auth.Place{Domain: domain, Space: fields.Space}); err != nil {
 		return nil, err
 	}
-	for field, text := range map[string]*string{"title": &f.Title, "payout": &f.Payout} {
-		clean, wrong := link.CleanText(field, *text, link.MaxTitle)
-		if *text = clean; wrong != nil {
-			return nil, wrong
-		}
+	title, problem := link.CleanText("title", fields.Title, link.MaxTitle)
+	if problem != nil {
+		return nil, problem
 	}
-	if wrong := sales.CheckCustomer("customer", f.Customer); wrong != nil {
-		return nil, wrong
+	payout, problem := link.CleanText("payout", fields.Payout, link.MaxTitle)
+	if problem != nil {
+		return nil, problem
 	}
-	return &statepb.Operation{Operation: &statepb.Operation_PutPartner{PutPartner: &statepb.PutPartner{Expected: expected, Renew: f.NewPage, Partner: &statepb.Partner{
-		Name: in.Name, Title: f.Title, Domain: domain, Space: f.Space, Customer: f.Customer, Payout: f.Payout, Paused: f.Paused, Secret: rand.Text(),
-		Terms: []*statepb.PartnerTerms{{Share: uint32(math.Round(cmp.Or(f.Share, 10) * 100)), Window: cmp.Or(f.Window, 30), Hold: cmp.Or(f.Hold, 14)}},
-	}}}}, nil
+	if problem := sales.CheckCustomer("customer", fields.Customer); problem != nil {
+		return nil, problem
+	}
+	terms := &statepb.PartnerTerms{
+		Share:  uint32(math.Round(cmp.Or(fields.Share, defaultPercent) * basisPointsPerPercent)),
+		Window: cmp.Or(fields.Window, defaultWindowDays),
+		Hold:   cmp.Or(fields.Hold, defaultHoldDays),
+	}
+	partner := &statepb.Partner{
+		Name:     in.Name,
+		Title:    title,
+		Domain:   domain,
+		Space:    fields.Space,
+		Customer: fields.Customer,
+		Payout:   payout,
+		Paused:   fields.Paused,
+		Secret:   rand.Text(),
+		Terms:    []*statepb.PartnerTerms{terms},
+	}
+	put := &statepb.PutPartner{Partner: partner, Expected: expected, Renew: fields.NewPage}
+	return &statepb.Operation{Operation: &statepb.Operation_PutPartner{PutPartner: put}}, nil
 }
 
 func (s *Service) deletePartner(ctx context.Context, in *endpoint.DeleteInput) (*endpoint.ChangeResult, error) {
-	if err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		p, err := state.GetPartner(r, in.Name)
-		if p == nil || err != nil { // a repeated request gets its first answer
-			return err
+	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		partner, err := state.GetPartner(r, in.Name)
+		if err != nil || partner == nil {
+			return err // A repeated request finds no partner, and must go on to get its first answer.
 		}
-		if p, err = partnerFor(ctx, r, in.Name); err != nil {
-			return err
+		if !managedDomains(ctx)(partner.GetDomain()) {
+			return errNoPartner
 		}
-		return s.owedFor(r, p, func(k *partnerOwed) error {
-			if k.owes() {
-				return endpoint.Problem(http.StatusConflict, "partner "+in.Name+" is still owed commissions; pay or reject them first, or set paused")
-			}
-			return nil
-		})
-	}); err != nil {
+		return s.ledgers.Use(r, partner, (*commission.Ledger).CheckSettled)
+	})
+	if err != nil {
 		return nil, err
 	}
-	return endpoint.DeleteOne(s.Core, "DELETE /v1/partners", func(name string, expected *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{Operation: &statepb.Operation_DeletePartner{DeletePartner: &statepb.DeletePartner{Name: name, Expected: expected}}}
-	})(ctx, in)
+	return endpoint.DeleteOne(s.Core, "DELETE /v1/partners", deleteOperation)(ctx, in)
+}
+
+func deleteOperation(name string, expected *feedpb.Revision) *statepb.Operation {
+	remove := &statepb.DeletePartner{Name: name, Expected: expected}
+	return &statepb.Operation{Operation: &statepb.Operation_DeletePartner{DeletePartner: remove}}
 }

@@ -6,38 +6,24 @@ import (
 	"context"
 	"crypto/subtle"
 	"encoding/base64"
-	"encoding/hex"
-	"maps"
-	"math"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/campaigns"
 	"suodi/control/feature/campaigns/campaign"
-	"suodi/control/feature/customers"
-	"suodi/control/feature/partners/partner"
+	"suodi/control/feature/partners/commission"
 	"suodi/control/feature/stats"
 	"suodi/control/lib/qr"
-	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
-	"suodi/control/protocol/sales"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
-	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
 
-// drawnLinks is how many of a partner's links have a QR code on their page.
-const drawnLinks = 10
-
-// monthForm is a month such as 2026-03.
-const monthForm = "2006-01"
+// maxQRCodes is how many of a partner's links have a QR code on their page.
+const maxQRCodes = 10
 
 // Month selects a month.
 type Month struct {
@@ -70,14 +56,14 @@ type partnerLink struct {
 
 type statementBody struct {
 	OwedBody
-	AsOf   time.Time      `json:"as_of" doc:"When this was calculated."`
-	From   string         `json:"from" doc:"Who pays: the name on the domain's pages."`
-	Share  float64        `json:"share" doc:"Percentage of an order's value."`
-	Window uint32         `json:"window" doc:"Number of days after the click during which an order counts."`
-	Hold   uint32         `json:"hold" doc:"Number of days after the order before its commission can be paid."`
-	Links  []partnerLink  `json:"links"`
-	Lines  []partner.Line `json:"lines" doc:"Newest first."`
-	Before []OwedBody     `json:"before" doc:"Earlier months, latest first."`
+	AsOf   time.Time         `json:"as_of" doc:"When this was calculated."`
+	From   string            `json:"from" doc:"Who pays: the name on the domain's pages."`
+	Share  float64           `json:"share" doc:"Percentage of an order's value."`
+	Window uint32            `json:"window" doc:"Number of days after the click during which an order counts."`
+	Hold   uint32            `json:"hold" doc:"Number of days after the order before its commission can be paid."`
+	Links  []partnerLink     `json:"links"`
+	Lines  []commission.Line `json:"lines" doc:"Newest first."`
+	Before []OwedBody        `json:"before" doc:"Earlier months, latest first."`
 }
 
 type statementOutput struct{ Body statementBody }
@@ -94,275 +80,232 @@ type readPartnerInput struct {
 	}
 }
 
-type payInput struct {
-	endpoint.NamePath
-	endpoint.WriteInput
-	Body struct {
-		Month
-		AsOf time.Time        `json:"as_of,omitempty" doc:"When you looked at the amount due: commissions that became payable later are left out. Default: now."`
-		Due  []campaign.Value `json:"due,omitempty" doc:"Amount that you have paid. If a different amount is due, nothing is marked as paid."`
-	} `doc:"Everything that can be paid up to the end of this month is marked as paid."`
-	RawBody []byte
-}
-
-type judgeInput struct {
-	endpoint.NamePath
-	endpoint.WriteInput
-	Order string `path:"order" pattern:"^[0-9a-f]{24}$" doc:"Id of the order, as on the statement."`
-	Body  struct {
-		Counts *bool  `json:"counts,omitempty" doc:"Whether the partner gets a commission; absent: an earlier decision is withdrawn."`
-		Reason string `json:"reason,omitempty" maxLength:"200" doc:"Why it does not count; the partner sees this."`
-	}
-	RawBody []byte
-}
-
 type commissionsOutput struct {
 	Body struct {
 		Partners []OwedBody `json:"partners"`
 	}
 }
 
+// statementDraft is what the state says for a statement, before the partner's clicks are added.
+type statementDraft struct {
+	partner *state.Partner
+	view    *catalog.View
+	now     time.Time            // in the time zone of the partner's domain
+	begin   time.Time            // of the month
+	months  []commission.Balance // the month itself, and then those before it
+	lines   []commission.Line
+}
+
+// partnerFinder returns the partner whom a statement is about, if its reader may see them.
+type partnerFinder func(raftstore.Reader) (*state.Partner, error)
+
 func (s *Service) registerStatements(to *endpoint.Operations) {
-	endpoint.Register(to, endpoint.Operation(
+	list := endpoint.Operation(
 		"list-commissions", "GET /v1/commissions", "partners",
 		"Show what all partners are owed for a month",
-	), s.listCommissions)
-	endpoint.Register(to, endpoint.Operation(
+	)
+	endpoint.Register(to, list, s.listCommissions)
+
+	get := endpoint.Operation(
 		"get-partner-statement", "GET /v1/partners/{name}/statement", "partners",
 		"Show a partner's clicks and orders, and what is owed for them",
-	),
-		func(ctx context.Context, in *statementInput) (*statementOutput, error) {
-			return s.statement(ctx, in.Name, "", in.Month.Month)
-		})
-	endpoint.Register(to, endpoint.Operation(
+	)
+	endpoint.Register(to, get, s.getStatement)
+
+	read := endpoint.Operation(
 		"read-partner", "POST /v1/partners/read", "partners",
 		"Read a partner's statement, with the key from their page's address",
-	),
-		func(ctx context.Context, in *readPartnerInput) (*statementOutput, error) {
-			name, secret, _ := strings.Cut(in.Body.Key, ".")
-			return s.statement(ctx, name, cmp.Or(secret, "none"), in.Body.Month.Month)
-		})
-	endpoint.Register(to, endpoint.Operation(
-		"pay-partner", "POST /v1/partners/{name}/payments", "partners",
-		"Record that a partner was paid",
-	), s.payPartner)
-	endpoint.Register(to, endpoint.Operation(
-		"judge-commission", "POST /v1/partners/{name}/orders/{order}", "partners",
-		"Decide whether a partner's order counts",
-	), s.judgeCommission)
-}
-
-// ledger is a partner with their orders and refunds.
-type ledger struct {
-	*state.Partner
-	lines []partner.Line
-	names monthNames
-}
-
-// errNoPartner is the same for partners who do not exist and for those of others.
-var errNoPartner = endpoint.Problem(http.StatusNotFound, "there is no such partner")
-
-// partnerFor returns a partner whom the caller may see.
-func partnerFor(ctx context.Context, r raftstore.Reader, name string) (*state.Partner, error) {
-	p, err := seePartner(ctx, r, name)
-	if err == nil && p == nil {
-		err = errNoPartner
-	}
-	return p, err
-}
-
-// partnerOfPage returns the partner whose page has a secret, which everybody may see who knows that.
-func (s *Service) partnerOfPage(r raftstore.Reader, name, secret string) (*state.Partner, error) {
-	p, err := state.GetPartner(r, name)
-	if err != nil {
-		return nil, err
-	}
-	if p == nil || subtle.ConstantTimeCompare([]byte(secret), []byte(p.GetSecret())) != 1 {
-		return nil, errNoPartner
-	}
-	holds, err := state.NewMandates(r, s.Now()).Holds(p.Mandate())
-	if err == nil && !holds {
-		err = endpoint.ErrPausedPage
-	}
-	return p, err
-}
-
-// ledger returns that of a partner whom the caller may see, as it is at a time.
-func (s *Service) ledger(ctx context.Context, name string, now time.Time) (a *ledger, err error) {
-	return a, s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		p, err := partnerFor(ctx, r, name)
-		if err != nil {
-			return err
-		}
-		return s.owedFor(r, p, func(k *partnerOwed) error {
-			lines, err := k.lines(r, "", now)
-			a = &ledger{Partner: p, lines: lines, names: monthNames{zone: k.zone}}
-			return err
-		})
-	})
+	)
+	endpoint.Register(to, read, s.readPartnerPage)
 }
 
 func (s *Service) listCommissions(ctx context.Context, in *Month) (*commissionsOutput, error) {
+	balances, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) ([]commission.Balance, error) {
+		return s.ledgers.Balances(ctx, r, managedDomains(ctx), in.Month)
+	})
+	if err != nil {
+		return nil, err
+	}
 	out := &commissionsOutput{}
-	return out, s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		out.Body.Partners, err = s.owedForAll(ctx, r, endpoint.CallerOf(ctx).Grant().OfEditedDomains().Reaches, in.Month)
-		return err
+	out.Body.Partners = showBalances(balances)
+	return out, nil
+}
+
+func (s *Service) getStatement(ctx context.Context, in *statementInput) (*statementOutput, error) {
+	return s.shopStatement(ctx, in.Name, in.Month.Month)
+}
+
+// shopStatement returns a statement for those who pay the partner.
+func (s *Service) shopStatement(ctx context.Context, name, month string) (*statementOutput, error) {
+	return s.statement(ctx, month, func(r raftstore.Reader) (*state.Partner, error) {
+		return requirePartner(ctx, r, name)
 	})
 }
 
-func (s *Service) statement(ctx context.Context, name, secret, month string) (*statementOutput, error) {
-	var p *state.Partner
-	var view *catalog.View
-	var first, now time.Time
-	var body statementBody
-	if err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		if secret == "" {
-			p, err = partnerFor(ctx, r, name)
-		} else {
-			p, err = s.partnerOfPage(r, name, secret)
-		}
-		if err != nil {
-			return err
-		}
-		if view, err = s.Catalog.Read(r); err != nil {
-			return err
-		}
-		return s.owedFor(r, p, func(k *partnerOwed) (err error) {
-			now = s.Now().In(k.zone)
-			if first, err = time.ParseInLocation(monthForm, cmp.Or(month, now.Format(monthForm)), k.zone); err != nil || first.After(now) {
-				return endpoint.QueryProblem("month", month, "must be the current month or an earlier one")
-			}
-			months, t := k.upTo(first.Format(monthForm)), p.GetTerms()[len(p.GetTerms())-1]
-			for i := range months {
-				if secret != "" {
-					months[i].Payout = "" // it is between those who pay
-				}
-			}
-			body = statementBody{
-				OwedBody: months[0], AsOf: now.UTC(), From: cmp.Or(view.Domains[link.Domain(p.GetDomain())].GetPageName(), p.GetDomain()), Share: float64(t.GetShare()) / 100, Window: t.GetWindow(), Hold: t.GetHold(),
-				Links: []partnerLink{}, Before: months[1:],
-			}
-			body.Lines, err = k.lines(r, body.Month, now)
-			return err
-		})
-	}); err != nil {
+// readPartnerPage returns a statement for the partner. Anybody may have got its address, so it leaves out how the
+// partner is paid, and what the shop suspects of an order.
+func (s *Service) readPartnerPage(ctx context.Context, in *readPartnerInput) (*statementOutput, error) {
+	out, err := s.statement(ctx, in.Body.Month.Month, func(r raftstore.Reader) (*state.Partner, error) {
+		return s.partnerOfPage(r, in.Body.Key)
+	})
+	if err != nil {
 		return nil, err
+	}
+	body := &out.Body
+	body.Payout = ""
+	for i := range body.Before {
+		body.Before[i].Payout = ""
 	}
 	for i := range body.Lines {
-		l := &body.Lines[i]
-		if l.ID = hex.EncodeToString(l.Order.Key); secret != "" && l.State == "held" {
-			l.Reason = "" // what the shop suspects is not for the partner
+		if body.Lines[i].State == commission.Held {
+			body.Lines[i].Reason = ""
 		}
 	}
-	slices.SortStableFunc(body.Lines, func(a, b partner.Line) int { return b.At.Compare(a.At) })
-	last := first.AddDate(0, 1, -1)
-	if last.After(now) {
-		last = now
-	}
-	reader := endpoint.Viewer{Grant: auth.Viewing(auth.NewReach(p.Place()))} // whoever may see the partner may see their clicks
-	links, err := s.campaigns.LinksOf(ctx, reader, stats.ClickFilter{Tag: state.PartnerTag + name, From: first.Format(time.DateOnly), To: last.Format(time.DateOnly), Days: 30})
+	return out, nil
+}
+
+// partnerOfPage returns the partner whose page has a key, which consists of their name and a secret.
+func (s *Service) partnerOfPage(r raftstore.Reader, key string) (*state.Partner, error) {
+	name, secret, _ := strings.Cut(key, ".")
+	partner, err := state.GetPartner(r, name)
 	if err != nil {
 		return nil, err
 	}
-	for _, l := range links {
-		one := partnerLink{URL: view.BaseURL(link.Domain(l.Domain)) + "/" + link.Slug(l.Slug).Escaped(), Title: l.Title, Clicks: l.People}
-		var picture bytes.Buffer
-		if code, err := qr.Encode(one.URL, qr.Options{}); err == nil && len(body.Links) < drawnLinks && code.PNG(&picture) == nil {
-			one.Code = "data:image/png;base64," + base64.StdEncoding.EncodeToString(picture.Bytes())
-		}
-		body.Links = append(body.Links, one)
+	if partner == nil || secret == "" || subtle.ConstantTimeCompare([]byte(secret), []byte(partner.GetSecret())) != 1 {
+		return nil, errNoPartner
 	}
-	return &statementOutput{body}, nil
-}
-
-// payPartner settles in parts, because an entry holds only some thousand commissions.
-func (s *Service) payPartner(ctx context.Context, in *payInput) (*statementOutput, error) {
-	if in.IdempotencyKey != "" && in.Body.AsOf.IsZero() {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "as_of", "", "is required with an Idempotency-Key, so that repeating the request does not settle later commissions")
-	}
-	seen := s.Now()
-	if at := in.Body.AsOf; !at.IsZero() && at.Before(seen) {
-		seen = at
-	}
-	out, err := s.statement(ctx, in.Name, "", in.Body.Month.Month) // refuses months that have not begun
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/partners/payments", in.Name, string(in.RawBody))
-	for part, more := 0, true; err == nil && more; part++ {
-		var result *statepb.Result
-		result, err = s.ProposeFor(ctx, r, part, func() ([]*statepb.Operation, error) {
-			a, err := s.ledger(ctx, in.Name, seen)
-			if err != nil {
-				return nil, err
-			}
-			lines, due := a.payable(out.Body.Month, seen)
-			for _, v := range in.Body.Due {
-				due[v.Currency] -= int64(math.Round(max(v.Amount, 0) * sales.Scale))
-			}
-			if part == 0 && in.Body.Due != nil && len(campaigns.Values(due)) > 0 {
-				return nil, endpoint.Problem(http.StatusConflict, "the amount due to "+in.Name+" does not match what you paid; check the statement again")
-			}
-			keys, commissions := partner.Settle(lines, s.Now())
-			return settle(a, keys, commissions), nil
-		})
-		if more = len(result.GetOutcomes()) > 0; more {
-			err = state.Refused(result.GetOutcomes()[0])
-		}
-	}
+	holds, err := state.NewMandates(r, s.Now()).Holds(partner.Mandate())
 	if err != nil {
 		return nil, err
 	}
-	return s.statement(ctx, in.Name, "", out.Body.Month)
-}
-
-// payable returns what a payment for a month settles of what had been seen, and the sums by currency. Refunds wait until
-// there is something to take them from, and come first, so that what is left to pay is never negative.
-func (a *ledger) payable(month string, seen time.Time) (lines []partner.Line, due map[string]int64) {
-	due = map[string]int64{}
-	for _, l := range a.lines {
-		if l.State == "payable" && !l.At.After(seen) && l.Order.GetSince() <= seen.UnixNano() && a.names.of(l.At) <= month {
-			lines, due[l.Currency] = append(lines, l), due[l.Currency]+l.Thousandths
-		}
+	if !holds {
+		return nil, endpoint.ErrPausedPage
 	}
-	maps.DeleteFunc(due, func(_ string, sum int64) bool { return sum < 0 })
-	slices.SortStableFunc(lines, func(x, y partner.Line) int { return cmp.Compare(y.Order.GetPaidAt(), x.Order.GetPaidAt()) })
-	return slices.DeleteFunc(lines, func(l partner.Line) bool { _, is := due[l.Currency]; return !is }), due
+	return partner, nil
 }
 
-func (s *Service) judgeCommission(ctx context.Context, in *judgeInput) (*statementOutput, error) {
-	a, err := s.ledger(ctx, in.Name, s.Now())
+// statement returns a partner's whole statement for a month. An empty month means the current one.
+func (s *Service) statement(ctx context.Context, month string, find partnerFinder) (*statementOutput, error) {
+	draft, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*statementDraft, error) {
+		partner, err := find(r)
+		if err != nil {
+			return nil, err
+		}
+		return s.draftStatement(r, partner, month)
+	})
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(a.lines, func(l partner.Line) bool { return hex.EncodeToString(l.Order.Key) == in.Order })
-	if at < 0 || a.lines[at].State == "paid" {
-		return nil, endpoint.Problem(http.StatusConflict, "this order has already been paid, or does not belong to "+in.Name)
-	}
-	o := a.lines[at].Order
-	switch o.Reason = in.Body.Reason; {
-	case in.Body.Counts == nil:
-		o.Verdict = 0
-	case *in.Body.Counts:
-		o.Verdict = 1
-	default:
-		o.Verdict = 2
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/partners/orders", in.Name, in.Order, string(in.RawBody))
-	if _, _, err := s.Change(ctx, r, settle(a, [][]byte{o.Key}, []*statepb.Commission{o.Commission})[0]); err != nil {
+	links, err := s.partnerLinks(ctx, draft)
+	if err != nil {
 		return nil, err
 	}
-	return s.statement(ctx, in.Name, "", a.names.of(a.lines[at].At))
+	for i := range draft.lines {
+		draft.lines[i].ID = draft.lines[i].Order.ID()
+	}
+	slices.SortStableFunc(draft.lines, func(a, b commission.Line) int { return b.At.Compare(a.At) })
+	domain := draft.partner.GetDomain()
+	terms := currentTerms(draft.partner)
+	return &statementOutput{Body: statementBody{
+		OwedBody: showBalance(draft.months[0]),
+		AsOf:     draft.now.UTC(),
+		From:     cmp.Or(draft.view.Domains[link.Domain(domain)].GetPageName(), domain),
+		Share:    percentOf(terms),
+		Window:   terms.GetWindow(),
+		Hold:     terms.GetHold(),
+		Links:    links,
+		Lines:    draft.lines,
+		Before:   showBalances(draft.months[1:]),
+	}}, nil
 }
 
-// settle returns the operation that stores decisions about as many commissions as fit into an entry, unless anything about
-// the partner has changed since. Without commissions, there is none.
-func settle(a *ledger, keys [][]byte, commissions []*statepb.Commission) (all []*statepb.Operation) {
-	n := 0
-	for size := 0; n < len(keys) && size < customers.MaxSalesAtOnce; n++ {
-		size += len(keys[n]) + proto.Size(commissions[n])
+// draftStatement reads a partner's ledger for a month. It refuses a month that has not begun.
+func (s *Service) draftStatement(r raftstore.Reader, partner *state.Partner, month string) (*statementDraft, error) {
+	view, err := s.Catalog.Read(r)
+	if err != nil {
+		return nil, err
 	}
-	if n > 0 {
-		all = append(all, &statepb.Operation{Operation: &statepb.Operation_SettleCommissions{SettleCommissions: &statepb.SettleCommissions{
-			Partner: a.GetName(), Expected: feed.FromRevision(a.Revision), Keys: keys[:n], Commissions: commissions[:n],
-		}}})
+	draft := &statementDraft{partner: partner, view: view}
+	err = s.ledgers.Use(r, partner, func(ledger *commission.Ledger) (err error) {
+		draft.now = s.Now().In(ledger.Zone())
+		name := cmp.Or(month, draft.now.Format(commission.MonthLayout))
+		draft.begin, err = time.ParseInLocation(commission.MonthLayout, name, ledger.Zone())
+		if err != nil || draft.begin.After(draft.now) {
+			return endpoint.QueryProblem("month", month, "must be the current month or an earlier one")
+		}
+		name = draft.begin.Format(commission.MonthLayout)
+		draft.months = ledger.BalancesUpTo(name)
+		draft.lines, err = ledger.LinesOf(r, name, draft.now)
+		return err
+	})
+	return draft, err
+}
+
+// partnerLinks returns a partner's links with their clicks in the statement's month.
+func (s *Service) partnerLinks(ctx context.Context, draft *statementDraft) ([]partnerLink, error) {
+	lastDay := draft.begin.AddDate(0, 1, -1)
+	if lastDay.After(draft.now) {
+		lastDay = draft.now
 	}
-	return all
+	// Whoever may see the partner may see their clicks.
+	viewer := endpoint.Viewer{Grant: auth.Viewing(auth.NewReach(draft.partner.Place()))}
+	places, err := s.campaigns.LinksOf(ctx, viewer, stats.ClickFilter{
+		Tag:  state.PartnerTag + draft.partner.GetName(),
+		From: draft.begin.Format(time.DateOnly),
+		To:   lastDay.Format(time.DateOnly),
+	})
+	if err != nil {
+		return nil, err
+	}
+	links := make([]partnerLink, len(places))
+	for i, place := range places {
+		url := draft.view.BaseURL(link.Domain(place.Domain)) + "/" + link.Slug(place.Slug).Escaped()
+		links[i] = partnerLink{URL: url, Title: place.Title, Clicks: place.People}
+		if i < maxQRCodes {
+			links[i].Code = qrDataURL(url)
+		}
+	}
+	return links, nil
+}
+
+// qrDataURL returns the QR code of an address as a data URL, or nothing if the address does not fit into a code.
+func qrDataURL(url string) string {
+	code, err := qr.Encode(url, qr.Options{})
+	if err != nil {
+		return ""
+	}
+	var picture bytes.Buffer
+	if err := code.PNG(&picture); err != nil {
+		return ""
+	}
+	return "data:image/png;base64," + base64.StdEncoding.EncodeToString(picture.Bytes())
+}
+
+func showBalances(balances []commission.Balance) []OwedBody {
+	bodies := make([]OwedBody, len(balances))
+	for i, balance := range balances {
+		bodies[i] = showBalance(balance)
+	}
+	return bodies
+}
+
+func showBalance(balance commission.Balance) OwedBody {
+	partner := balance.Partner
+	body := OwedBody{
+		Partner:       partner.GetName(),
+		Title:         cmp.Or(partner.GetTitle(), partner.GetName()),
+		Payout:        partner.GetPayout(),
+		Month:         balance.Month,
+		Orders:        balance.Orders,
+		Payable:       campaign.ValuesOf(balance.Totals[commission.Payable]),
+		Due:           campaign.ValuesOf(balance.Due),
+		Held:          campaign.ValuesOf(balance.Totals[commission.Held]),
+		Paid:          campaign.ValuesOf(balance.Totals[commission.Paid]),
+		Undecided:     balance.Undecided,
+		UndecidedFrom: balance.UndecidedFrom,
+	}
+	if balance.PaidAt != 0 {
+		body.PaidAt = new(time.Unix(balance.PaidAt, 0).UTC())
+	}
+	return body
 }

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
+
+	"suodi/control/protocol/sales"
 )
 
 // Results are the figures of a campaign, a link or everything, for some days.
@@ -51,6 +54,20 @@ type Sum struct {
 type Value struct {
 	Currency string  `json:"currency" doc:"Empty: the reports did not specify one."`
 	Amount   float64 `json:"amount"`
+}
+
+// ValuesOf converts thousandths by currency to amounts of money, the largest first. It leaves out those of zero.
+func ValuesOf(money map[string]int64) []Value {
+	all := []Value{}
+	for currency, amount := range money {
+		if amount != 0 {
+			all = append(all, Value{Currency: currency, Amount: float64(amount) / sales.Scale})
+		}
+	}
+	slices.SortFunc(all, func(a, b Value) int {
+		return cmp.Or(cmp.Compare(b.Amount, a.Amount), strings.Compare(a.Currency, b.Currency))
+	})
+	return all
 }
 
 // Place is a link that brought people.
