@@ -71,8 +71,13 @@ linters:
       - linters: [lll, gocognit, nestif]
         path-except: "^(\
           control/api/endpoint|\
+          control/feature/campaigns/evaluator|\
+          control/feature/campaigns/schedule|\
+          control/feature/campaigns|\
           control/feature/partners/commission|\
           control/feature/partners|\
+          control/feature/stats/question|\
+          control/feature/stats|\
           control/lib/repeat|\
           control/protocol/feed/explain|\
           edge/answer|\

@@ -2,7 +2,7 @@ package campaigns
 
 import (
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/links"
+	"suodi/control/feature/campaigns/evaluator"
 	"suodi/control/feature/stats"
 )
 
@@ -10,23 +10,23 @@ import (
 type Service struct {
 	*endpoint.Core
 
-	links     *links.Service
 	stats     *stats.Service
+	evaluator *evaluator.Evaluator
 	pageLocks pageLocks
-	shared    sharedPages
-	sold      soldDays
-	// said has the days on which this node looked at announcements. Only AnnounceUntil uses it.
-	said map[string]int64
+	pages     pageCache
 }
 
 // New returns the feature for one node.
-func New(core *endpoint.Core, links *links.Service, stats *stats.Service) *Service {
-	return &Service{Core: core, links: links, stats: stats, said: map[string]int64{}}
+func New(core *endpoint.Core, stats *stats.Service) *Service {
+	return &Service{Core: core, stats: stats, evaluator: evaluator.New(stats.Asker(), core.Search)}
 }
 
-// Register adds the feature's operations to the API.
+// Register adds the feature's operations to the API. The errors of its rules are those of questions about clicks, which
+// package stats explains.
 func (s *Service) Register(to *endpoint.Operations) {
 	s.registerCampaigns(to)
+	s.registerReports(to)
 	s.registerResults(to)
 	s.registerShares(to)
+	s.registerSharedPages(to)
 }

@@ -28,8 +28,8 @@ type pageLocks struct {
 
 // pageLock remembers the right password of a page, because checking it against its hash takes long.
 type pageLock struct {
-	// mu is held while a password is counted and checked. So an office that opens the page together waits for one slow
-	// check, and does not use up its guesses meanwhile.
+	// mu is held while a password is counted and checked. So an office that opens the page together waits for one
+	// slow check, and does not use up its guesses meanwhile.
 	mu    sync.Mutex
 	right []byte // signin.Digest; nil: nobody has entered it yet
 }
@@ -63,7 +63,8 @@ func (s *Service) unlockShare(ctx context.Context, share *state.Share, password 
 	defer lock.mu.Unlock()
 	from := endpoint.CallerOf(ctx).Address()
 	if wait := s.pageLocks.guesses.Try(share.GetName(), from, time.Now()); wait > 0 {
-		refusal := endpoint.Problem(http.StatusTooManyRequests, "too many passwords entered from your address; wait "+endpoint.Seconds(wait)+" s")
+		refusal := endpoint.Problem(http.StatusTooManyRequests,
+			"too many passwords entered from your address; wait "+endpoint.Seconds(wait)+" s")
 		return huma.ErrorWithHeaders(refusal, http.Header{"Retry-After": {endpoint.Seconds(wait)}})
 	}
 	right, err := lock.opens(ctx, s.Passwords, password, hash)

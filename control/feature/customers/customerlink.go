@@ -9,7 +9,7 @@ import (
 
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/stats"
+	"suodi/control/feature/stats/question"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
@@ -74,7 +74,7 @@ func (s *Service) ownLinks(ctx context.Context, domain, name string) (func(numbe
 	return func(number uint32) string {
 		who := own.Seal(number)
 		if l.Live != nil && l.Live.Pass {
-			who = own.SealPass(number, stats.DayIn(s.Now(), time.UTC)+passDays, l.PassKey)
+			who = own.SealPass(number, question.DayIn(s.Now(), time.UTC)+passDays, l.PassKey)
 		}
 		return view.BaseURL(l.Domain) + "/" + l.Slug.Escaped() + "?" + clicks.OwnParameter + "=" + who
 	}, err

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/stats"
+	"suodi/control/feature/stats/question"
 	"suodi/control/feature/stats/report"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -140,7 +140,7 @@ func (g *comparedGroup) among(all []comparedGroup) careBody {
 
 // careOf compares a group with its own last weeks. now is in the time zone of its domain.
 func careOf(ctx context.Context, r raftstore.Reader, groups *report.Groups, l *link.Link, slot *link.Slot, now time.Time) (careBody, error) {
-	names := stats.FromOf(l, slot.ID)
+	names := question.GroupSources(l, slot.ID)
 	body := careBody{Domain: l.Domain, Slug: l.Slug, Title: l.Title, Slot: slot.ID, Name: slot.Name, From: names[0]}
 	leads, err := leadsOn(r, l, slot, now)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/stats"
+	"suodi/control/feature/stats/question"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
@@ -90,7 +91,7 @@ func (s *Service) listLadders(ctx context.Context, in *ladderInput) (*listLadder
 			for i, l := range way {
 				group, known := groups[l.ID] // several ladders may lead to it
 				if !known {
-					asked, err := stats.ClickFilter{Domain: string(l.Domain), Slug: string(l.Slug), Days: in.Days}.Ask(s.Now(), r, view, endpoint.ViewerOf(ctx))
+					asked, err := question.Filter{Domain: string(l.Domain), Slug: string(l.Slug), Days: in.Days}.Ask(s.Now(), r, view, stats.ViewerOf(ctx))
 					if err != nil {
 						return err
 					}

@@ -10,7 +10,7 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/links"
-	"suodi/control/feature/stats"
+	"suodi/control/feature/stats/question"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
@@ -56,7 +56,7 @@ func postedGroups(r raftstore.Reader, v *catalog.View, l *link.Link, now time.Ti
 	for _, s := range slots {
 		// Without a size, nobody is counted. A group behind the current one may have nobody in it yet.
 		if s.URL != "" && s.Daily == 0 && (s.Size == 0 || s.Current || s.Members > 0 || s.Joined != nil || *s.Shown > 0) {
-			groups = append(groups, postedGroup{l, live, s.ID, stats.FromOf(l, s.ID)[0]})
+			groups = append(groups, postedGroup{l, live, s.ID, question.GroupSources(l, s.ID)[0]})
 		}
 	}
 	return groups, err

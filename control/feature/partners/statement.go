@@ -14,7 +14,7 @@ import (
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/campaigns/campaign"
 	"suodi/control/feature/partners/commission"
-	"suodi/control/feature/stats"
+	"suodi/control/feature/stats/question"
 	"suodi/control/lib/qr"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -248,8 +248,8 @@ func (s *Service) partnerLinks(ctx context.Context, draft *statementDraft) ([]pa
 		lastDay = draft.now
 	}
 	// Whoever may see the partner may see their clicks.
-	viewer := endpoint.Viewer{Grant: auth.Viewing(auth.NewReach(draft.partner.Place()))}
-	places, err := s.campaigns.LinksOf(ctx, viewer, stats.ClickFilter{
+	viewer := question.Viewer{Grant: auth.Viewing(auth.NewReach(draft.partner.Place()))}
+	places, err := s.campaigns.LinksOf(ctx, viewer, question.Filter{
 		Tag:  state.PartnerTag + draft.partner.GetName(),
 		From: draft.begin.Format(time.DateOnly),
 		To:   lastDay.Format(time.DateOnly),
