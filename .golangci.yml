@@ -78,6 +78,11 @@ linters:
           control/feature/partners|\
           control/feature/stats/question|\
           control/feature/stats|\
+          control/feature/fleet|\
+          control/feature/people|\
+          control/feature/people/account|\
+          control/feature/webhooks|\
+          control/feature/webhooks/eventlog|\
           control/lib/repeat|\
           control/protocol/feed/explain|\
           edge/answer|\

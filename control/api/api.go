@@ -22,6 +22,7 @@ import (
 	"suodi/control/feature/fleet"
 	"suodi/control/feature/people"
 	"suodi/control/lib/country"
+	"suodi/control/lib/mail"
 	"suodi/control/protocol/clicks"
 	"suodi/control/state/catalog"
 	"suodi/control/state/details"
@@ -244,7 +245,7 @@ func serveUnknown(w http.ResponseWriter, r *http.Request) {
 
 // Mail sends a message through the operator's server.
 func (a *API) Mail(ctx context.Context, to, subject, text string) error {
-	return a.service.people.SendMail(ctx, to, subject, text)
+	return a.service.people.SendMail(ctx, mail.Message{To: to, Subject: subject, Text: text})
 }
 
 // withConsole serves the console's pages, which need no token.

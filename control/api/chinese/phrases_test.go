@@ -80,7 +80,7 @@ func phrases(t *testing.T, folder string) (found []string) {
 						}
 						add(n.Args[len(n.Args)-2])
 						add(n.Args[len(n.Args)-1])
-					case "FieldProblem":
+					case "FieldProblem", "InvalidField":
 						add(n.Args[len(n.Args)-1])
 					case "Problem", "unauthorized":
 						add(n.Args[1])

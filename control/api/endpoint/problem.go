@@ -73,6 +73,11 @@ func FieldProblem(status int, field, value, message string) *huma.ErrorModel {
 	return Problem(status, field+" "+message, detail)
 }
 
+// InvalidField returns the problem with a field of the body whose value is wrong in itself.
+func InvalidField(field, value, message string) error {
+	return FieldProblem(http.StatusUnprocessableEntity, field, value, message)
+}
+
 // fromProblems combines the problems of a link's fields into one.
 func fromProblems(problems link.Problems) *huma.ErrorModel {
 	return FirstProblems(problems, maxProblems)

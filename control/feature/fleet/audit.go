@@ -99,7 +99,8 @@ func (s *Service) registerAuditLog(to *endpoint.Operations) {
 	), s.putAuditRetention)
 }
 
-func (s *Service) listAudit(ctx context.Context, in *listAuditInput) (*listAuditOutput, error) {
+// query returns what a request asks for, but for whose changes.
+func (in *listAuditInput) query() (state.AuditQuery, error) {
 	query := state.AuditQuery{Entity: in.Entity, Limit: in.Limit}
 	if !in.From.IsZero() {
 		query.From = in.From.UnixNano()
@@ -110,47 +111,70 @@ func (s *Service) listAudit(ctx context.Context, in *listAuditInput) (*listAudit
 	if in.Cursor != "" {
 		before, err := strconv.ParseUint(in.Cursor, 10, 64)
 		if err != nil || before == 0 {
-			return nil, endpoint.InvalidCursor(in.Cursor)
+			return query, endpoint.InvalidCursor(in.Cursor)
 		}
 		query.Before = before
 	}
-	out := &listAuditOutput{}
-	out.Body.Records = []auditRecord{}
+	return query, nil
+}
+
+// actorsMeant returns the ids that a text may stand for: it is an id itself, a user's name or address, or a part of any
+// name, also that of a service or of somebody who has left. An empty text stands for none in particular.
+func actorsMeant(r raftstore.Reader, text string, names map[string]string) ([]string, error) {
+	if text == "" {
+		return nil, nil
+	}
+	ids := []string{text}
+	isID := names[text] != ""
+	for id, name := range names {
+		if !isID && strings.Contains(strings.ToLower(name), strings.ToLower(text)) {
+			ids = append(ids, id)
+		}
+	}
+	user, err := state.FindUser(r, text)
+	if user != nil {
+		ids = append(ids, user.GetId())
+	}
+	return ids, err
+}
+
+func (s *Service) listAudit(ctx context.Context, in *listAuditInput) (*listAuditOutput, error) {
+	query, err := in.query()
+	if err != nil {
+		return nil, err
+	}
 	names, err := s.Actors(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if in.Token != "" {
-		query.Actors = []string{in.Token}
-	}
-	for id, name := range names { // also of services, and of people who have left
-		if in.Token != "" && names[in.Token] == "" && strings.Contains(strings.ToLower(name), strings.ToLower(in.Token)) {
-			query.Actors = append(query.Actors, id)
-		}
-	}
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		u, err := state.FindUser(r, in.Token)
+	var records []*auth.Record
+	var next uint64
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
+		query.Actors, err = actorsMeant(r, in.Token, names)
 		if err != nil {
 			return err
 		}
-		if u != nil {
-			query.Actors = append(query.Actors, u.GetId())
-		}
-		records, next, err := state.ListAudit(r, query)
-		for _, record := range records {
-			for i, e := range record.Entities {
-				if c := endpoint.CallerOf(ctx); c.InConsole() {
-					record.Entities[i].Summary = chinese.Summary(e.Summary, c.ReadsChinese())
-				}
-			}
-			out.Body.Records = append(out.Body.Records, auditRecord{record, names[record.Actor]})
-		}
-		if next != 0 {
-			out.Body.NextCursor = strconv.FormatUint(next, 10)
-		}
+		records, next, err = state.ListAudit(r, query)
 		return err
 	})
-	return out, err
+	if err != nil {
+		return nil, err
+	}
+	out := &listAuditOutput{}
+	out.Body.Records = []auditRecord{}
+	caller := endpoint.CallerOf(ctx)
+	for _, record := range records {
+		if caller.InConsole() {
+			for i, entity := range record.Entities {
+				record.Entities[i].Summary = chinese.Summary(entity.Summary, caller.ReadsChinese())
+			}
+		}
+		out.Body.Records = append(out.Body.Records, auditRecord{Record: record, Name: names[record.Actor]})
+	}
+	if next != 0 {
+		out.Body.NextCursor = strconv.FormatUint(next, 10)
+	}
+	return out, nil
 }
 
 func (s *Service) verifyAudit(ctx context.Context, _ *struct{}) (*verifyAuditOutput, error) {
@@ -213,14 +237,15 @@ func (s *Service) getAuditRetention(ctx context.Context, _ *struct{}) (*auditRet
 	return out, err
 }
 
-func (s *Service) putAuditRetention(ctx context.Context, in *putAuditRetentionInput) (*endpoint.Output[AuditRetention], error) {
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/audit/retention", string(in.RawBody))
-	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_KeepAudit{
-		KeepAudit: &statepb.KeepAudit{Records: uint64(in.Body.Records), Bytes: uint64(in.Body.Bytes)},
-	}})
+func (s *Service) putAuditRetention(
+	ctx context.Context, in *putAuditRetentionInput,
+) (*endpoint.Output[AuditRetention], error) {
+	keep := &statepb.KeepAudit{Records: uint64(in.Body.Records), Bytes: uint64(in.Body.Bytes)}
+	operation := &statepb.Operation{Operation: &statepb.Operation_KeepAudit{KeepAudit: keep}}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/audit/retention", string(in.RawBody))
+	result, err := s.ChangeWithoutBody(ctx, request, operation)
 	if err != nil {
 		return nil, err
 	}
-	w.ETag = ""
-	return endpoint.Answer(w, in.Body), nil
+	return endpoint.Answer(*result, in.Body), nil
 }

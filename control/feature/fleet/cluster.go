@@ -34,14 +34,6 @@ type Cluster interface {
 	Backup(ctx context.Context) (io.ReadCloser, int64, error)
 }
 
-// unlessDry makes a change that is not a command, unless the request is a dry run: see guarded.ProposeOn.
-func unlessDry(ctx context.Context, change func() error) error {
-	if endpoint.CallerOf(ctx).IsDryRun() {
-		return endpoint.ErrDryRun
-	}
-	return change()
-}
-
 // ClusterStatus is the cluster as the API returns it.
 type ClusterStatus cluster.Status
 
@@ -65,86 +57,102 @@ type votersInput struct {
 	}
 }
 
-func (s *Service) registerCluster(to *endpoint.Operations, nodes Cluster) {
-	if nodes == nil {
-		return
-	}
-	describe := func(ctx context.Context) (*clusterOutput, error) {
-		status, err := nodes.Describe(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for i, hint := range status.Hints {
-			status.Hints[i] = endpoint.ToReader(ctx, hint)
-		}
-		return &clusterOutput{(*ClusterStatus)(status)}, nil
-	}
-	after := func(ctx context.Context, err error) (*clusterOutput, error) {
-		if err != nil {
-			return nil, err
-		}
-		return describe(ctx)
-	}
+func (s *Service) registerCluster(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"get-cluster", "GET /v1/cluster", "cluster",
 		"Show the control nodes",
-	),
-		func(ctx context.Context, _ *struct{}) (*clusterOutput, error) { return describe(ctx) })
+	), s.getCluster)
 	endpoint.Register(to, endpoint.Operation(
 		"remove-node", "DELETE /v1/cluster/nodes/{id}", "cluster",
 		"Remove a control node permanently",
-	),
-		func(ctx context.Context, in *nodeInput) (*clusterOutput, error) {
-			return after(ctx, unlessDry(ctx, func() error { return nodes.RemoveNode(ctx, in.ID) }))
-		})
+	), s.removeNode)
 	endpoint.Register(to, endpoint.Operation(
 		"transfer-leadership", "POST /v1/cluster/leader", "cluster",
 		"Transfer leadership to another control node",
-	),
-		func(ctx context.Context, in *leadInput) (*clusterOutput, error) {
-			return after(ctx, unlessDry(ctx, func() error { return nodes.Lead(ctx, in.Body.Node) }))
-		})
+	), s.transferLeadership)
 	endpoint.Register(to, endpoint.Operation(
 		"set-voters", "PUT /v1/cluster/voters", "cluster",
 		"Set the number of control nodes that vote",
-	),
-		func(ctx context.Context, in *votersInput) (*clusterOutput, error) {
-			return after(ctx, unlessDry(ctx, func() error { return nodes.SetVoters(ctx, in.Body.Voters) }))
-		})
+	), s.setVoters)
 	finalize := endpoint.Operation(
 		"finalize-cluster", "POST /v1/cluster/finalize", "cluster",
 		"Finalize an upgrade",
 	)
 	finalize.Description = "Activates the newest cluster version that all control nodes support, and the features that depend on it. " +
 		"After that, older releases can no longer use the data. This happens automatically 24 hours after the last node is upgraded."
-	endpoint.Register(to, finalize, func(ctx context.Context, _ *struct{}) (*clusterOutput, error) {
-		finalize, err := nodes.Finalization(ctx)
-		if err == nil && finalize != nil {
-			_, err = s.Backend.Propose(ctx, &statepb.Command{Actor: endpoint.Actor(ctx), Operations: []*statepb.Operation{finalize}})
-		}
-		return after(ctx, err)
-	})
+	endpoint.Register(to, finalize, s.finalizeCluster)
 	backup := endpoint.Operation(
 		"back-up-cluster", "GET /v1/cluster/backup", "cluster",
 		"Back up all cluster data",
 	)
 	backup.Description = "A consistent copy of all data, including secrets, with checksums. `suodi cluster restore` creates a cluster from it."
 	backup.Responses = endpoint.FileOf("The backup.", "application/octet-stream")
-	endpoint.Register(to, backup, func(ctx context.Context, _ *struct{}) (*huma.StreamResponse, error) {
-		from, size, err := nodes.Backup(ctx)
-		if err != nil {
+	endpoint.Register(to, backup, s.backUpCluster)
+}
+
+func (s *Service) getCluster(ctx context.Context, _ *struct{}) (*clusterOutput, error) {
+	status, err := s.nodes.Describe(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i, hint := range status.Hints {
+		status.Hints[i] = endpoint.ToReader(ctx, hint)
+	}
+	return &clusterOutput{Body: (*ClusterStatus)(status)}, nil
+}
+
+// changeCluster makes a change that is not a command, and answers with the cluster as it is then. The backend does not
+// see such a change, so a dry run has to end here.
+func (s *Service) changeCluster(ctx context.Context, change func() error) (*clusterOutput, error) {
+	if endpoint.CallerOf(ctx).IsDryRun() {
+		return nil, endpoint.ErrDryRun
+	}
+	if err := change(); err != nil {
+		return nil, err
+	}
+	return s.getCluster(ctx, nil)
+}
+
+func (s *Service) removeNode(ctx context.Context, in *nodeInput) (*clusterOutput, error) {
+	return s.changeCluster(ctx, func() error { return s.nodes.RemoveNode(ctx, in.ID) })
+}
+
+func (s *Service) transferLeadership(ctx context.Context, in *leadInput) (*clusterOutput, error) {
+	return s.changeCluster(ctx, func() error { return s.nodes.Lead(ctx, in.Body.Node) })
+}
+
+func (s *Service) setVoters(ctx context.Context, in *votersInput) (*clusterOutput, error) {
+	return s.changeCluster(ctx, func() error { return s.nodes.SetVoters(ctx, in.Body.Voters) })
+}
+
+func (s *Service) finalizeCluster(ctx context.Context, _ *struct{}) (*clusterOutput, error) {
+	operation, err := s.nodes.Finalization(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if operation != nil {
+		command := &statepb.Command{Actor: endpoint.Actor(ctx), Operations: []*statepb.Operation{operation}}
+		if _, err := s.Backend.Propose(ctx, command); err != nil {
 			return nil, err
 		}
-		now := s.Now() // the cluster's time, by which backups are dated
-		return &huma.StreamResponse{Body: func(answer huma.Context) {
-			answer.SetHeader("Content-Type", "application/octet-stream")
-			answer.SetHeader("Content-Length", strconv.FormatInt(size, 10))
-			answer.SetHeader("Date", now.UTC().Format(http.TimeFormat))
-			// If it fails, the client notices by the length.
-			_, err := io.Copy(answer.BodyWriter(), from)
-			if err = errors.Join(err, from.Close()); err != nil {
-				s.Log(ctx).Warn("cannot complete backup", "error", err)
-			}
-		}}, nil
-	})
+	}
+	return s.getCluster(ctx, nil)
+}
+
+func (s *Service) backUpCluster(ctx context.Context, _ *struct{}) (*huma.StreamResponse, error) {
+	backup, size, err := s.nodes.Backup(ctx)
+	if err != nil {
+		return nil, err
+	}
+	now := s.Now() // Backups are dated by the cluster's time.
+	return &huma.StreamResponse{Body: func(answer huma.Context) {
+		answer.SetHeader("Content-Type", "application/octet-stream")
+		answer.SetHeader("Content-Length", strconv.FormatInt(size, 10))
+		answer.SetHeader("Date", now.UTC().Format(http.TimeFormat))
+		// If it fails, the client notices by the length.
+		_, err := io.Copy(answer.BodyWriter(), backup)
+		if err := errors.Join(err, backup.Close()); err != nil {
+			s.Log(ctx).Warn("cannot complete backup", "error", err)
+		}
+	}}, nil
 }

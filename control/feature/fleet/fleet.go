@@ -4,12 +4,9 @@ import (
 	"context"
 	"encoding/hex"
 	"net/http"
-	"reflect"
 	"slices"
 	"time"
 	"unicode/utf8"
-
-	"github.com/danielgtaylor/huma/v2/sse"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/domains"
@@ -89,14 +86,7 @@ func (s *Service) registerFleet(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"list-fleet", "GET /v1/fleet", "fleet",
 		"List the edges",
-	),
-		func(ctx context.Context, _ *struct{}) (*fleetOutput, error) {
-			body, _, err := s.readFleet(ctx)
-			if err != nil {
-				return nil, err
-			}
-			return &fleetOutput{Body: *body}, nil
-		})
+	), s.listFleet)
 	remove := endpoint.Operation(
 		"remove-edge", "DELETE /v1/fleet/{id}", "fleet",
 		"Remove a lost edge from the list",
@@ -113,153 +103,125 @@ func (s *Service) registerFleet(to *endpoint.Operations) {
 	endpoint.RegisterEvents(to, events, map[string]any{"fleet": fleetBody{}}, s.watchFleet)
 }
 
-const (
-	fleetMinInterval = 100 * time.Millisecond // between events
-	fleetMaxInterval = 5 * time.Second
-	// fleetPoll is how often the edges of other nodes are polled, since their changes are not
-	// notified here.
-	fleetPoll = time.Second
-)
-
-// watchFleet sends the fleet whenever it changes, until the client disconnects or the node
-// closes.
-func (s *Service) watchFleet(ctx context.Context, send sse.Sender) {
-	refresh, poll := time.NewTicker(fleetMaxInterval), time.NewTicker(fleetPoll)
-	defer refresh.Stop()
-	defer poll.Stop()
-	var last *fleetBody // last one sent; nil: send the next in any case
-	for {
-		body, changed, err := s.readFleet(ctx)
-		if err != nil {
-			s.Log(ctx).Error("cannot read fleet", "error", err)
-			return
-		}
-		if last == nil || !reflect.DeepEqual(body.withoutLag(), last.withoutLag()) {
-			if send.Data(*body) != nil {
-				return // the client has disconnected
-			}
-			last = body
-		}
-		pause := time.NewTimer(fleetMinInterval)
-		select {
-		case <-changed:
-		case <-poll.C:
-		case <-refresh.C:
-			last = nil
-		case <-ctx.Done():
-		case <-s.Backend.Closing():
-		}
-		select {
-		case <-pause.C:
-		case <-ctx.Done():
-			pause.Stop()
-			return
-		case <-s.Backend.Closing():
-			pause.Stop()
-			return
-		}
+func (s *Service) listFleet(ctx context.Context, _ *struct{}) (*fleetOutput, error) {
+	fleet, _, err := s.readFleet(ctx)
+	if err != nil {
+		return nil, err
 	}
-}
-
-// withoutLag returns the fleet without LagSeconds, which changes with time alone.
-func (f *fleetBody) withoutLag() fleetBody {
-	fleet := fleetBody{Head: f.Head, Certificates: f.Certificates, Lost: f.Lost}
-	for _, e := range f.Edges {
-		e.LagSeconds = 0
-		fleet.Edges = append(fleet.Edges, e)
-	}
-	return fleet
+	return &fleetOutput{Body: *fleet}, nil
 }
 
 func (s *Service) forgetEdge(ctx context.Context, in *forgetEdgeInput) (*endpoint.ChangeResult, error) {
 	if !utf8.ValidString(in.ID) {
 		return nil, endpoint.Problem(http.StatusNotFound, "there is no such lost edge")
 	}
-	_, w, err := s.Change(ctx, endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/fleet", in.ID),
-		&statepb.Operation{Operation: &statepb.Operation_ForgetEdge{ForgetEdge: &statepb.ForgetEdge{Id: in.ID}}})
-	if err != nil {
-		return nil, err
-	}
-	w.ETag = ""
-	return &w, nil
-}
-
-// readLost returns the lost edges, as far as this node knows: the list must not wait for a leader.
-func (s *Service) readLost(ctx context.Context) ([]lostEdge, error) {
-	lost := []lostEdge{}
-	err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		known, err := state.KnownEdges(r)
-		for _, edge := range known {
-			if edge.GetLostSince() == 0 {
-				continue
-			}
-			expired, err := state.MustRejoin(r, edge.GetId(), s.Now())
-			if err != nil {
-				return err
-			}
-			lost = append(lost, lostEdge{ID: edge.GetId(), Version: edge.GetVersion(), Since: endpoint.Time(edge.GetLostSince()), Expired: expired})
-		}
-		return err
+	request := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/fleet", in.ID)
+	return s.ChangeWithoutBody(ctx, request, &statepb.Operation{
+		Operation: &statepb.Operation_ForgetEdge{ForgetEdge: &statepb.ForgetEdge{Id: in.ID}},
 	})
-	return lost, err
 }
 
+// readFleet returns the fleet, and a channel that is closed when this node's edges have changed. It reads only this
+// node's state: the list must not wait for a leader.
 func (s *Service) readFleet(ctx context.Context) (*fleetBody, <-chan struct{}, error) {
 	head, changed, err := s.Backend.Fleet()
 	if err != nil {
 		return nil, nil, err
 	}
-	all, err := s.domains.ReadCertificates(ctx, s.Backend.ReadLocal)
+	certificates, err := s.domains.ReadCertificates(ctx, s.Backend.ReadLocal)
 	if err != nil {
 		return nil, nil, err
 	}
-	lost, err := s.readLost(ctx)
+	lost, err := endpoint.Local(ctx, s.Core, s.lostEdges)
 	if err != nil {
 		return nil, nil, err
+	}
+	connected := s.Backend.Edges()
+	connections := map[string]int{}
+	for _, edge := range connected {
+		connections[edge.ID]++
+	}
+	isInOrder := func(c domains.ManagedCertificate) bool { return c.HeldUp == nil && c.State != "expired" }
+	isBack := func(edge lostEdge) bool { return connections[edge.ID] > 0 }
+	fleet := &fleetBody{
+		Head:         head,
+		Certificates: slices.DeleteFunc(certificates, isInOrder),
+		Edges:        []edgeBody{},
+		Lost:         slices.DeleteFunc(lost, isBack),
 	}
 	now := time.Now()
-	body := &fleetBody{Head: head, Edges: []edgeBody{}, Lost: lost, Certificates: slices.DeleteFunc(all, func(c domains.ManagedCertificate) bool {
-		return c.HeldUp == nil && c.State != "expired"
-	})}
-	known := map[string]int{}
-	for _, e := range s.Backend.Edges() {
-		known[e.ID]++
-		body.Edges = append(body.Edges, showEdge(&e, head, now))
+	for _, edge := range connected {
+		body := showEdge(&edge, head, now)
+		body.Duplicate = connections[edge.ID] > 1
+		fleet.Edges = append(fleet.Edges, body)
 	}
-	for i := range body.Edges {
-		body.Edges[i].Duplicate = known[body.Edges[i].ID] > 1
-	}
-	body.Lost = slices.DeleteFunc(body.Lost, func(e lostEdge) bool { return known[e.ID] > 0 }) // just back
-	return body, changed, nil
+	return fleet, changed, nil
 }
 
-func showEdge(e *feed.Edge, head link.Revision, now time.Time) edgeBody {
+func (s *Service) lostEdges(r raftstore.Reader) ([]lostEdge, error) {
+	known, err := state.KnownEdges(r)
+	if err != nil {
+		return nil, err
+	}
+	lost := []lostEdge{}
+	for _, edge := range known {
+		if edge.GetLostSince() == 0 {
+			continue
+		}
+		expired, err := state.MustRejoin(r, edge.GetId(), s.Now())
+		if err != nil {
+			return nil, err
+		}
+		since := endpoint.Time(edge.GetLostSince())
+		lost = append(lost, lostEdge{ID: edge.GetId(), Version: edge.GetVersion(), Since: since, Expired: expired})
+	}
+	return lost, nil
+}
+
+func showEdge(edge *feed.Edge, head link.Revision, now time.Time) edgeBody {
 	body := edgeBody{
-		ID: e.ID, Version: e.Version, ConnectedAt: e.ConnectedAt.UTC(), Revision: e.Revision,
-		Relay: e.Relay, IOUring: e.IOUring, Node: e.Node, Via: append([]string{}, e.Via...), Visits: e.Visits, Errors: e.Failures,
-		VisitsPerSecond: e.VisitRate, ErrorsPerSecond: e.FailureRate, RedirectMS: e.RedirectTime.Seconds() * 1e3, LastError: e.LastError, RepairedBuckets: e.RepairedBuckets,
-		Filters: []edgeFilter{},
+		ID:              edge.ID,
+		Version:         edge.Version,
+		ConnectedAt:     edge.ConnectedAt.UTC(),
+		Revision:        edge.Revision,
+		Relay:           edge.Relay,
+		IOUring:         edge.IOUring,
+		Node:            edge.Node,
+		Via:             append([]string{}, edge.Via...),
+		Visits:          edge.Visits,
+		Errors:          edge.Failures,
+		VisitsPerSecond: edge.VisitRate,
+		ErrorsPerSecond: edge.FailureRate,
+		RedirectMS:      edge.RedirectTime.Seconds() * 1e3,
+		LastError:       edge.LastError,
+		RepairedBuckets: edge.RepairedBuckets,
+		Filters:         []edgeFilter{},
 	}
-	if e.Revision.Compare(head) < 0 {
-		body.LagRevisions = head.Index - min(e.Revision.Index, head.Index)
+	if edge.Revision.Compare(head) < 0 {
+		body.LagRevisions = head.Index - min(edge.Revision.Index, head.Index)
 	}
-	if !e.BehindSince.IsZero() {
-		lag := now.Sub(e.BehindSince)
-		body.LagSeconds, body.Stale = max(lag.Seconds(), 0), lag >= staleAfter
+	if !edge.BehindSince.IsZero() {
+		lag := now.Sub(edge.BehindSince)
+		body.LagSeconds = max(lag.Seconds(), 0)
+		body.Stale = lag >= staleAfter
 	}
-	if !e.StaleSince.IsZero() { // the node that it follows may lack the same changes
-		body.LagSeconds, body.Stale = max(now.Sub(e.StaleSince).Seconds(), body.LagSeconds), true
+	if !edge.StaleSince.IsZero() { // The node that it follows may lack the same changes.
+		body.LagSeconds = max(now.Sub(edge.StaleSince).Seconds(), body.LagSeconds)
+		body.Stale = true
 	}
-	if !e.AcknowledgedAt.IsZero() {
-		at := e.AcknowledgedAt.UTC()
-		body.AcknowledgedAt = &at
+	if !edge.AcknowledgedAt.IsZero() {
+		body.AcknowledgedAt = new(edge.AcknowledgedAt.UTC())
 	}
-	for _, f := range e.Filters {
+	for _, filter := range edge.Filters {
 		body.Filters = append(body.Filters, edgeFilter{
-			Name: f.GetName(), Version: f.GetVersion(), Hash: hex.EncodeToString(f.GetHash()), Canary: f.GetCanary(), Error: f.GetError(),
+			Name:    filter.GetName(),
+			Version: filter.GetVersion(),
+			Hash:    hex.EncodeToString(filter.GetHash()),
+			Canary:  filter.GetCanary(),
+			Error:   filter.GetError(),
 		})
-		if f.GetError() != "" && body.LastError == "" {
-			body.LastError = f.GetName() + ": " + f.GetError()
+		if filter.GetError() != "" && body.LastError == "" {
+			body.LastError = filter.GetName() + ": " + filter.GetError()
 		}
 	}
 	return body

@@ -87,26 +87,40 @@ func (s *Service) listIdentities(ctx context.Context, _ *struct{}) (*listIdentit
 
 func showIdentity(node *statepb.NodeIdentity) identityBody {
 	body := identityBody{
-		Role: node.GetRole(), Node: node.GetNode(), JoinedAt: endpoint.Time(node.GetJoinedAt()), JoinedBy: node.GetJoinedBy(),
-		Certificates: []certificateBody{}, RevokedAt: endpoint.OptionalTime(node.GetRevokedAt()), RevokedBy: node.GetRevokedBy(), Reason: node.GetReason(),
+		Role:         node.GetRole(),
+		Node:         node.GetNode(),
+		JoinedAt:     endpoint.Time(node.GetJoinedAt()),
+		JoinedBy:     node.GetJoinedBy(),
+		Certificates: []certificateBody{},
+		RevokedAt:    endpoint.OptionalTime(node.GetRevokedAt()),
+		RevokedBy:    node.GetRevokedBy(),
+		Reason:       node.GetReason(),
 	}
-	for _, c := range node.GetCertificates() {
-		body.Certificates = append(body.Certificates, certificateBody{
-			Serial: c.GetSerial(), IssuedAt: endpoint.Time(c.GetIssuedAt()), ExpiresAt: endpoint.Time(c.GetNotAfter()), RevokedAt: endpoint.OptionalTime(c.GetRevokedAt()),
-		})
-		body.Serial, body.ExpiresAt = c.GetSerial(), endpoint.Time(c.GetNotAfter())
+	for _, certificate := range node.GetCertificates() {
+		shown := certificateBody{
+			Serial:    certificate.GetSerial(),
+			IssuedAt:  endpoint.Time(certificate.GetIssuedAt()),
+			ExpiresAt: endpoint.Time(certificate.GetNotAfter()),
+			RevokedAt: endpoint.OptionalTime(certificate.GetRevokedAt()),
+		}
+		body.Certificates = append(body.Certificates, shown)
+		// The last one is the newest.
+		body.Serial = shown.Serial
+		body.ExpiresAt = shown.ExpiresAt
 	}
 	return body
 }
 
-func (s *Service) revokeCertificate(ctx context.Context, in *revokeCertificateInput) (*endpoint.Output[identityBody], error) {
-	return s.revoke(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "revoke", in.Serial, in.Body.reason()),
-		&statepb.RevokeIdentity{Serial: in.Serial, Reason: in.Body.reason()})
+func (s *Service) revokeCertificate(
+	ctx context.Context, in *revokeCertificateInput,
+) (*endpoint.Output[identityBody], error) {
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "revoke", in.Serial, in.Body.reason())
+	return s.revoke(ctx, request, &statepb.RevokeIdentity{Serial: in.Serial, Reason: in.Body.reason()})
 }
 
 func (s *Service) revokeNode(ctx context.Context, in *revokeNodeInput) (*endpoint.Output[identityBody], error) {
-	return s.revoke(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "revoke", in.Role, in.Node, in.Body.reason()),
-		&statepb.RevokeIdentity{Role: in.Role, Node: in.Node, Reason: in.Body.reason()})
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "revoke", in.Role, in.Node, in.Body.reason())
+	return s.revoke(ctx, request, &statepb.RevokeIdentity{Role: in.Role, Node: in.Node, Reason: in.Body.reason()})
 }
 
 func (f *RevokeFields) reason() string {
@@ -116,14 +130,17 @@ func (f *RevokeFields) reason() string {
 	return f.Reason
 }
 
-func (s *Service) revoke(ctx context.Context, r *endpoint.Request, op *statepb.RevokeIdentity) (*endpoint.Output[identityBody], error) {
-	if !utf8.ValidString(op.GetSerial()) || !utf8.ValidString(op.GetNode()) {
+func (s *Service) revoke(
+	ctx context.Context, request *endpoint.Request, revocation *statepb.RevokeIdentity,
+) (*endpoint.Output[identityBody], error) {
+	if !utf8.ValidString(revocation.GetSerial()) || !utf8.ValidString(revocation.GetNode()) {
 		return nil, endpoint.Problem(http.StatusNotFound, "there is no such identity; GET /v1/identities lists them")
 	}
-	out, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_RevokeIdentity{RevokeIdentity: op}})
+	operation := &statepb.Operation{Operation: &statepb.Operation_RevokeIdentity{RevokeIdentity: revocation}}
+	outcome, result, err := s.Change(ctx, request, operation)
 	if err != nil {
 		return nil, err
 	}
-	w.ETag = ""
-	return endpoint.Answer(w, showIdentity(out.GetIdentity())), nil
+	result.ETag = ""
+	return endpoint.Answer(result, showIdentity(outcome.GetIdentity())), nil
 }

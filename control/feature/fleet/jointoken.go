@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -72,62 +73,65 @@ func (s *Service) registerJoinTokens(to *endpoint.Operations) {
 	endpoint.Register(to, remove, s.deleteJoinToken)
 }
 
-func (s *Service) createJoinToken(ctx context.Context, in *createJoinTokenInput) (*endpoint.Created[newJoinTokenBody], error) {
+func (s *Service) createJoinToken(
+	ctx context.Context, in *createJoinTokenInput,
+) (*endpoint.Created[newJoinTokenBody], error) {
 	if in.IdempotencyKey != "" {
-		return nil, endpoint.Problem(http.StatusBadRequest, "Idempotency-Key: a join token is shown only once, so creating it cannot be retried; leave the header out")
+		return nil, endpoint.Problem(http.StatusBadRequest,
+			"Idempotency-Key: a join token is shown only once, so creating it cannot be retried; leave the header out")
 	}
-	if in.Body.Node != "" {
-		if err := identity.CheckNode(in.Body.Node); err != nil {
-			return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "node", "", "must be 1 to 128 bytes of UTF-8 without control characters")
-		}
+	if in.Body.Node != "" && identity.CheckNode(in.Body.Node) != nil {
+		return nil, endpoint.InvalidField("node", "", "must be 1 to 128 bytes of UTF-8 without control characters")
 	}
-	if in.Body.TTL == 0 {
-		in.Body.TTL = defaultJoinTTL
-	}
-	token, err := s.newJoinToken(ctx)
+	token, err := endpoint.Latest(ctx, s.Core, newJoinToken)
 	if err != nil {
 		return nil, err
 	}
 	now := time.Now()
+	life := time.Duration(cmp.Or(in.Body.TTL, defaultJoinTTL)) * time.Second
 	stored := &statepb.JoinToken{
-		Hash: token.Hash(), Role: in.Body.Role, Node: in.Body.Node,
-		ExpiresAt: now.Add(time.Duration(in.Body.TTL) * time.Second).UnixNano(),
+		Hash: token.Hash(), Role: in.Body.Role, Node: in.Body.Node, ExpiresAt: now.Add(life).UnixNano(),
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusCreated)
-	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_PutJoinToken{PutJoinToken: &statepb.PutJoinToken{Token: stored}}})
+	result, err := s.ChangeWithoutBody(ctx, endpoint.NewRequest(in.WriteInput, http.StatusCreated), &statepb.Operation{
+		Operation: &statepb.Operation_PutJoinToken{PutJoinToken: &statepb.PutJoinToken{Token: stored}},
+	})
 	if err != nil {
 		return nil, err
 	}
-	w.ETag = ""
-	stored.CreatedAt, stored.CreatedBy = now.UnixNano(), endpoint.Actor(ctx)
-	shown := showJoinToken(stored)
-	return endpoint.AnswerCreated(w, newJoinTokenBody{JoinTokenBody: shown, Token: token.Text()}, "join-tokens", shown.ID), nil
+	// This is approximately what the state has stored.
+	stored.CreatedAt = now.UnixNano()
+	stored.CreatedBy = endpoint.Actor(ctx)
+	body := newJoinTokenBody{JoinTokenBody: showJoinToken(stored), Token: token.Text()}
+	return endpoint.AnswerCreated(*result, body, "join-tokens", body.ID), nil
 }
 
 // newJoinToken returns a new token that pins the cluster's certificate authority.
-func (s *Service) newJoinToken(ctx context.Context) (token identity.Token, err error) {
-	var stored *statepb.Authority
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		stored, err = state.Authority(r)
-		return err
-	})
+func newJoinToken(r raftstore.Reader) (identity.Token, error) {
+	stored, err := state.Authority(r)
 	if err != nil {
-		return token, err
+		return identity.Token{}, err
 	}
 	if stored == nil {
-		return token, endpoint.Problem(http.StatusConflict, "this cluster has no certificate authority: like a `suodi dev` cluster, it runs on one machine and needs no join tokens; `suodi cluster init` creates a cluster with a certificate authority")
+		return identity.Token{}, endpoint.Problem(http.StatusConflict,
+			"this cluster has no certificate authority: like a `suodi dev` cluster, it runs on one machine and needs no join tokens; `suodi cluster init` creates a cluster with a certificate authority")
 	}
 	authority, err := identity.LoadAuthority(stored.GetCertificate(), stored.GetKey())
 	if err != nil {
-		return token, err
+		return identity.Token{}, err
 	}
 	return identity.NewToken(authority.Cluster(), authority.Pin())
 }
 
-func showJoinToken(t *statepb.JoinToken) JoinTokenBody {
+func showJoinToken(token *statepb.JoinToken) JoinTokenBody {
 	return JoinTokenBody{
-		ID: identity.TokenID(t.GetHash()), Role: t.GetRole(), Node: t.GetNode(), CreatedAt: endpoint.Time(t.GetCreatedAt()),
-		CreatedBy: t.GetCreatedBy(), ExpiresAt: endpoint.Time(t.GetExpiresAt()), UsedBy: t.GetUsedBy(), UsedAt: endpoint.OptionalTime(t.GetUsedAt()),
+		ID:        identity.TokenID(token.GetHash()),
+		Role:      token.GetRole(),
+		Node:      token.GetNode(),
+		CreatedAt: endpoint.Time(token.GetCreatedAt()),
+		CreatedBy: token.GetCreatedBy(),
+		ExpiresAt: endpoint.Time(token.GetExpiresAt()),
+		UsedBy:    token.GetUsedBy(),
+		UsedAt:    endpoint.OptionalTime(token.GetUsedAt()),
 	}
 }
 
@@ -148,13 +152,8 @@ func (s *Service) deleteJoinToken(ctx context.Context, in *deleteJoinTokenInput)
 	if !utf8.ValidString(in.ID) {
 		return nil, endpoint.Problem(http.StatusNotFound, "there is no such join token")
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/join-tokens", in.ID)
-	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_DeleteJoinToken{
-		DeleteJoinToken: &statepb.DeleteJoinToken{Id: in.ID},
-	}})
-	if err != nil {
-		return nil, err
-	}
-	w.ETag = ""
-	return &w, nil
+	request := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/join-tokens", in.ID)
+	return s.ChangeWithoutBody(ctx, request, &statepb.Operation{
+		Operation: &statepb.Operation_DeleteJoinToken{DeleteJoinToken: &statepb.DeleteJoinToken{Id: in.ID}},
+	})
 }

@@ -24,5 +24,7 @@ func (s *Service) Register(to *endpoint.Operations) {
 	s.registerIdentities(to)
 	s.registerAuditLog(to)
 	s.registerFleet(to)
-	s.registerCluster(to, s.nodes)
+	if s.nodes != nil {
+		s.registerCluster(to)
+	}
 }

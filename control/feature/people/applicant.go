@@ -3,8 +3,9 @@ package people
 import (
 	"context"
 	"net/http"
-	"slices"
 	"time"
+
+	"suodi/control/feature/people/account"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/protocol/feed/feedpb"
@@ -57,14 +58,15 @@ func (s *Service) registerApplicants(to *endpoint.Operations) {
 		"Take somebody off the list of those who wait",
 	)
 	remove.DefaultStatus = http.StatusNoContent
-	drop := endpoint.DeleteOne(s.Core, "DELETE /v1/applicants", func(name string, _ *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{
-			Operation: &statepb.Operation_DeleteApplicant{DeleteApplicant: &statepb.DeleteApplicant{Name: name}},
-		}
-	})
+	drop := endpoint.DeleteOne(s.Core, "DELETE /v1/applicants", deleteApplicant)
 	endpoint.Register(to, remove, func(ctx context.Context, in *applicantInput) (*endpoint.ChangeResult, error) {
 		return drop(ctx, &endpoint.DeleteInput{NamePath: endpoint.NamePath{Name: in.ID}, WriteInput: in.WriteInput})
 	})
+}
+
+func deleteApplicant(name string, _ *feedpb.Revision) *statepb.Operation {
+	remove := &statepb.DeleteApplicant{Name: name}
+	return &statepb.Operation{Operation: &statepb.Operation_DeleteApplicant{DeleteApplicant: remove}}
 }
 
 func showApplicant(view *catalog.View, a *state.Applicant) (applicantBody, error) {
@@ -76,80 +78,38 @@ func showApplicant(view *catalog.View, a *state.Applicant) (applicantBody, error
 }
 
 func (s *Service) approveApplicant(ctx context.Context, in *applicantInput) (*endpoint.Output[userBody], error) {
-	var applicant *state.Applicant
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		applicant, err = state.GetApplicant(r, in.ID)
-		return err
+	applicant, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*state.Applicant, error) {
+		return state.GetApplicant(r, in.ID)
 	})
 	if err != nil {
 		return nil, err
 	}
 	if applicant == nil {
-		return nil, endpoint.Problem(http.StatusNotFound, "there is no applicant "+in.ID+"; GET /v1/applicants lists who waits")
-	}
-	find := func() (u *state.User, err error) {
-		err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-			u, err = approvedUser(r, applicant)
-			return err
-		})
-		return u, err
+		return nil, endpoint.Problem(http.StatusNotFound,
+			"there is no applicant "+in.ID+"; GET /v1/applicants lists who waits")
 	}
 	// Storing the user with the account ends the wait.
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/applicants/approve", in.ID)
-	return s.changeUser(ctx, request, find, nil, func(u *statepb.User) error {
-		account := applicant.GetAccount()
-		u.Identities = slices.DeleteFunc(u.GetIdentities(), sameProvider(account))
-		u.Identities = append(u.Identities, account)
-		return nil
+	return s.changeUser(ctx, request, userChange{
+		find: func(r raftstore.Reader) (*state.User, error) { return account.Approved(r, applicant) },
+		apply: func(user *statepb.User) error {
+			account.Link(user, applicant.GetAccount())
+			return nil
+		},
 	})
 }
 
-// approvedUser returns the user that an applicant becomes, or has become.
-func approvedUser(r raftstore.Reader, a *state.Applicant) (*state.User, error) {
-	u, err := state.UserOf(r, a.GetAccount())
-	if err != nil || u != nil {
-		return u, err
-	}
-	if a.GetUser() != "" {
-		return state.GetUser(r, a.GetUser()) // Users are never deleted.
-	}
-	p, err := state.GetProvider(r, a.GetProvider())
-	if err != nil {
-		return nil, err
-	}
-	u, err = newProvidedUser(r, a.Applicant)
-	if err != nil {
-		return nil, err
-	}
-	if p != nil {
-		u.Roles, err = rolesOf(r, p, isEverybody, nil)
-	}
-	if err == nil && len(u.GetRoles()) == 0 {
-		err = endpoint.Problem(http.StatusConflict, "the provider's settings give no role to everybody; add this person as a user, by their e-mail address")
-	}
-	return u, err
-}
-
-// waitsError says that somebody is let in only if an owner approves.
-type waitsError struct {
-	applicant *statepb.Applicant
-	answer    error // for the person, once they are on the list
-}
-
-func (e *waitsError) Error() string { return e.answer.Error() }
-
 // noteApplicant puts somebody on the list of those who wait, and returns the answer for them.
-func (s *Service) noteApplicant(ctx context.Context, waits *waitsError) error {
-	c := endpoint.CallerOf(ctx).AsApplicant()
-	if err := s.LimitGuest(c); err != nil {
+func (s *Service) noteApplicant(ctx context.Context, approval *account.ApprovalError) error {
+	caller := endpoint.CallerOf(ctx).AsApplicant()
+	if err := s.LimitGuest(caller); err != nil {
 		return err
 	}
-	waits.applicant.Name = state.ApplicantName(waits.applicant)
-	op := &statepb.Operation{
-		Operation: &statepb.Operation_PutApplicant{PutApplicant: &statepb.PutApplicant{Applicant: waits.applicant}},
-	}
-	if err := s.proposeSessions(endpoint.WithCaller(ctx, c), op); err != nil {
+	approval.Applicant.Name = state.ApplicantName(approval.Applicant)
+	put := &statepb.PutApplicant{Applicant: approval.Applicant}
+	op := &statepb.Operation{Operation: &statepb.Operation_PutApplicant{PutApplicant: put}}
+	if err := s.proposeOwn(endpoint.WithCaller(ctx, caller), op); err != nil {
 		return err
 	}
-	return waits.answer
+	return approval.Answer
 }

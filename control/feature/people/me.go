@@ -1,13 +1,13 @@
 package people
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
 
 	"suodi/control/access/auth"
 	"suodi/control/access/people"
-	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
@@ -16,21 +16,21 @@ import (
 
 // meBody is who sent a request, and what they may do.
 type meBody struct {
-	ID       string       `json:"id" doc:"Id of the user, or of the token for a service."`
-	Name     string       `json:"name"`
-	Kind     string       `json:"kind" enum:"user,service"`
-	Initials string       `json:"initials" doc:"Initials, shown in place of a picture."`
-	Address  string       `json:"address,omitempty"`
-	Language string       `json:"language,omitempty"`
-	TimeZone string       `json:"time_zone,omitempty"`
-	Password bool         `json:"has_password" doc:"Whether the user has a password; changing it requires the current one."`
-	Role     string       `json:"role" enum:"owner,editor,member,viewer,creator,service" doc:"The role with the most rights."`
-	Roles    []RoleFields `json:"roles"`
-	Scopes   []string     `json:"scopes"`
-	Domains  []string     `json:"domains" doc:"Domains that the rights are limited to; empty: all."`
-	Shared   *reachBody   `json:"only,omitempty" doc:"The only links that you can see; absent: you can see all links, or all links on the domains in domains."`
-	Served   bool         `json:"has_customers" doc:"Whether there are customers or partners."`
-	May      []string     `json:"may" doc:"Ids of the API operations that are allowed, at least for some links."`
+	ID           string       `json:"id" doc:"Id of the user, or of the token for a service."`
+	Name         string       `json:"name"`
+	Kind         string       `json:"kind" enum:"user,service"`
+	Initials     string       `json:"initials" doc:"Initials, shown in place of a picture."`
+	Address      string       `json:"address,omitempty"`
+	Language     string       `json:"language,omitempty"`
+	TimeZone     string       `json:"time_zone,omitempty"`
+	HasPassword  bool         `json:"has_password" doc:"Whether the user has a password; changing it requires the current one."`
+	Role         string       `json:"role" enum:"owner,editor,member,viewer,creator,service" doc:"The role with the most rights."`
+	Roles        []RoleFields `json:"roles"`
+	Scopes       []string     `json:"scopes"`
+	Domains      []string     `json:"domains" doc:"Domains that the rights are limited to; empty: all."`
+	Only         *reachBody   `json:"only,omitempty" doc:"The only links that you can see; absent: you can see all links, or all links on the domains in domains."`
+	HasCustomers bool         `json:"has_customers" doc:"Whether there are customers or partners."`
+	May          []string     `json:"may" doc:"Ids of the API operations that are allowed, at least for some links."`
 }
 
 // reachBody says which links somebody sees.
@@ -72,95 +72,114 @@ func (s *Service) registerMe(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"get-me", "GET /v1/me", "people",
 		"Show the current user or service, and their rights",
-	),
-		func(ctx context.Context, _ *struct{}) (*endpoint.Output[meBody], error) {
-			return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, s.showMe(ctx, endpoint.CallerOf(ctx))), nil
-		})
+	), s.getMe)
 	endpoint.Register(to, endpoint.Operation(
 		"update-me", "PATCH /v1/me", "people",
 		"Change your own name, address, language or password",
 	), s.updateMe)
 }
 
-func (s *Service) showMe(ctx context.Context, c endpoint.Caller) meBody {
+func (s *Service) getMe(ctx context.Context, _ *struct{}) (*endpoint.Output[meBody], error) {
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, s.showMe(ctx, endpoint.CallerOf(ctx))), nil
+}
+
+func (s *Service) showMe(ctx context.Context, caller endpoint.Caller) meBody {
+	grant := caller.Grant()
 	body := meBody{
-		ID: c.ID(), Name: c.TokenName(), Kind: "service", Role: "service", Roles: []RoleFields{}, Scopes: append([]string{}, endpoint.Strings(c.Grant().Scopes)...),
-		Domains: append([]string{}, c.Grant().Domains...), May: []string{},
+		ID:      caller.ID(),
+		Name:    caller.TokenName(),
+		Kind:    "service",
+		Role:    "service",
+		Roles:   []RoleFields{},
+		Scopes:  append([]string{}, endpoint.Strings(grant.Scopes)...),
+		Domains: append([]string{}, grant.Domains...),
+		May:     append([]string{}, s.permitted(grant)...),
 	}
-	if u := c.User(); u != nil {
-		body.Password = u.GetPasswordHash() != ""
-		body.Name, body.Kind, body.Address, body.Language, body.TimeZone = u.GetName(), "user", u.GetAddress(), u.GetLanguage(), u.GetTimeZone()
-		for _, r := range u.GetRoles() {
-			body.Roles = append(body.Roles, showRole(r))
+	if user := caller.User(); user != nil {
+		body.Kind = "user"
+		body.Name = user.GetName()
+		body.Address = user.GetAddress()
+		body.Language = user.GetLanguage()
+		body.TimeZone = user.GetTimeZone()
+		body.HasPassword = user.GetPasswordHash() != ""
+		for _, role := range user.GetRoles() {
+			body.Roles = append(body.Roles, showRole(role))
 		}
 		body.Role = widest(body.Roles)
 	}
 	body.Initials = people.Initials(body.Name)
-	if see := c.Grant().See; see != nil {
-		body.Shared = showReach(see)
+	if grant.See != nil {
+		body.Only = showReach(grant.See)
 	}
-	body.May = append(body.May, s.permitted(c.Grant())...)
-	_ = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error { // without an answer, the menu has one entry less
-		book, err := state.Customers(r)
-		if body.Served = book.GetLast() > 0; !body.Served && err == nil {
-			var some []state.Partner
-			some, err = state.Partners(r, "", 1, c.Grant().Reaches)
-			body.Served = len(some) > 0
-		}
-		return err
+	// Without an answer, the console's menu only has one entry less.
+	body.HasCustomers, _ = endpoint.Local(ctx, s.Core, func(r raftstore.Reader) (bool, error) {
+		return hasCustomersOrPartners(r, grant)
 	})
 	return body
 }
 
+func hasCustomersOrPartners(r raftstore.Reader, grant auth.Grant) (bool, error) {
+	book, err := state.Customers(r)
+	if err != nil || book.GetLast() > 0 {
+		return book.GetLast() > 0, err
+	}
+	partners, err := state.Partners(r, "", 1, grant.Reaches)
+	return len(partners) > 0, err
+}
+
 func (s *Service) updateMe(ctx context.Context, in *patchMeInput) (*endpoint.Output[meBody], error) {
-	c := endpoint.CallerOf(ctx)
-	if c.User() == nil || c.Holder().Token != nil {
+	caller := endpoint.CallerOf(ctx)
+	if signedInUser(caller) == nil {
 		return nil, endpoint.Problem(http.StatusForbidden, "only users can change this, not tokens; sign in as a user")
 	}
-	if err := endpoint.KeepFixed(s.showMe(ctx, c), in.RawBody, "id", "role", "roles", "has_password"); err != nil {
+	if err := endpoint.KeepFixed(s.showMe(ctx, caller), in.RawBody, "id", "role", "roles", "has_password"); err != nil {
 		return nil, err
 	}
-	f := &in.Body
-	if f.Address != nil {
-		if err := s.checkOwnAddress(ctx, *f.Address, c.User().GetAddress()); err != nil {
-			return nil, err
-		}
-	}
-	hash := ""
-	if f.Password != nil || f.Address != nil {
-		if c.User().GetPasswordHash() != "" {
-			if _, err := s.checkPassword(ctx, c.ID(), f.CurrentPassword); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if f.Password != nil {
-		err := signin.Check(*f.Password, c.User().GetName(), c.User().GetAddress())
-		if err == nil {
-			hash, err = s.Passwords.Hash(ctx, signin.Asker{ID: c.ID(), Known: true}, *f.Password)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	patch := UserPatch{Name: f.Name, Address: f.Address, Language: f.Language, TimeZone: f.TimeZone}
-	var changed *statepb.User
-	if _, err := s.changeUser(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "PATCH /v1/me", string(in.RawBody)), func() (*state.User, error) { return s.findUser(ctx, c.ID()) }, nil, func(u *statepb.User) error {
-		if hash != "" {
-			u.PasswordHash = hash
-		}
-		changed = u
-		return patch.set(u, c.Grant().Has(auth.Admin))
-	}); err != nil {
+	passwordHash, err := s.checkCredentials(ctx, caller.User(), in)
+	if err != nil {
 		return nil, err
 	}
-	if changed != nil {
-		c = c.WithProfile(changed)
+	patch := UserPatch{
+		Name: in.Body.Name, Address: in.Body.Address, Language: in.Body.Language, TimeZone: in.Body.TimeZone,
 	}
-	if hash != "" {
-		if _, err := s.endOtherSessions(ctx, nil); err != nil { // whoever changes a password may want to shut somebody out
+	profile := caller.User()
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PATCH /v1/me", string(in.RawBody))
+	_, err = s.changeUser(ctx, request, userChange{
+		find: userNamed(caller.ID()),
+		apply: func(user *statepb.User) error {
+			user.PasswordHash = cmp.Or(passwordHash, user.GetPasswordHash())
+			profile = user
+			return patch.setDetails(user, caller.Grant().Has(auth.Admin))
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if passwordHash != "" { // Whoever changes a password may want to shut somebody out.
+		if _, err := s.endOtherSessions(ctx, nil); err != nil {
 			return nil, err
 		}
 	}
-	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, s.showMe(ctx, c)), nil
+	body := s.showMe(ctx, caller.WithProfile(profile))
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, body), nil
+}
+
+// checkCredentials checks a request's changes to what a user signs in with, for which they need their password. It
+// returns the hash of the new one, if there is one.
+func (s *Service) checkCredentials(ctx context.Context, user *statepb.User, in *patchMeInput) (string, error) {
+	address, password := in.Body.Address, in.Body.Password
+	if address != nil {
+		if err := s.checkOwnAddress(ctx, *address, user.GetAddress()); err != nil {
+			return "", err
+		}
+	}
+	if (address != nil || password != nil) && user.GetPasswordHash() != "" {
+		if _, err := s.checkPassword(ctx, user.GetId(), in.Body.CurrentPassword); err != nil {
+			return "", err
+		}
+	}
+	if password == nil {
+		return "", nil
+	}
+	return s.hashNewPassword(ctx, user, user.GetId(), *password)
 }

@@ -1,16 +1,14 @@
 package people
 
 import (
-	"bytes"
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
 
-	"github.com/danielgtaylor/huma/v2"
+	"suodi/control/feature/people/account"
 
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
@@ -19,9 +17,6 @@ import (
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
-
-// maxPasskeys is how many passkeys a user may have.
-const maxPasskeys = 20
 
 // passkeyBody is a passkey as the API returns it.
 type passkeyBody struct {
@@ -86,16 +81,7 @@ func (s *Service) registerPasskeys(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"begin-passkey-session", "POST /v1/sessions/passkeys/begin", "sessions",
 		"Start signing in with a passkey",
-	),
-		func(ctx context.Context, _ *struct{}) (*beginPasskeyOutput, error) {
-			keys, err := s.passkeySite(ctx)
-			if err != nil {
-				return nil, err
-			}
-			out := &beginPasskeyOutput{}
-			out.Body.Options, out.Body.State, err = keys.BeginSignIn(endpoint.CallerOf(ctx).Origin())
-			return out, err
-		})
+	), s.beginPasskeySession)
 	session := endpoint.Operation(
 		"create-passkey-session", "POST /v1/sessions/passkeys", "sessions",
 		"Sign in with a passkey",
@@ -104,177 +90,168 @@ func (s *Service) registerPasskeys(to *endpoint.Operations) {
 	endpoint.Register(to, session, s.createPasskeySession)
 }
 
-func (s *Service) passkeySite(ctx context.Context) (signin.Passkeys, error) {
+// passkeys returns what registers and checks passkeys for this installation.
+func (s *Service) passkeys(ctx context.Context) (signin.Passkeys, error) {
 	secret, err := s.LiveSecret(ctx)
 	return signin.Passkeys{Secret: secret, Now: time.Now}, err
 }
 
-// account returns a user with their passkeys.
-func account(u *statepb.User) (*signin.Account, error) {
-	a := &signin.Account{ID: u.GetId(), Name: u.GetName(), Passkeys: make([]signin.Passkey, len(u.GetPasskeys()))}
-	for i, k := range u.GetPasskeys() {
-		if err := json.Unmarshal(k.GetCredential(), &a.Passkeys[i]); err != nil {
+// withPasskeys returns a user with their passkeys decoded.
+func withPasskeys(user *statepb.User) (*signin.Account, error) {
+	passkeys := make([]signin.Passkey, len(user.GetPasskeys()))
+	for i, stored := range user.GetPasskeys() {
+		if err := json.Unmarshal(stored.GetCredential(), &passkeys[i]); err != nil {
 			return nil, err
 		}
 	}
-	return a, nil
+	return &signin.Account{ID: user.GetId(), Name: user.GetName(), Passkeys: passkeys}, nil
 }
 
-// signedIn returns the user who has signed in, or a problem for services and tokens.
-func (s *Service) signedIn(ctx context.Context) (*statepb.User, error) {
-	if c := endpoint.CallerOf(ctx); c.User() != nil && c.Holder().Token == nil {
-		return c.User(), nil
+var errTokenWithPasskey = endpoint.Problem(http.StatusConflict,
+	"only users can have passkeys, not tokens; sign in as a user")
+
+// passkeyHolder returns the caller with their passkeys, if they are a user who has signed in.
+func passkeyHolder(ctx context.Context) (*signin.Account, error) {
+	user := signedInUser(endpoint.CallerOf(ctx))
+	if user == nil {
+		return nil, errTokenWithPasskey
 	}
-	return nil, endpoint.Problem(http.StatusConflict, "only users can have passkeys, not tokens; sign in as a user")
+	return withPasskeys(user)
 }
 
-func passkeyID(k *statepb.Passkey) string { return base64.RawURLEncoding.EncodeToString(k.GetId()) }
+func passkeyID(passkey *statepb.Passkey) string {
+	return base64.RawURLEncoding.EncodeToString(passkey.GetId())
+}
 
-func showPasskey(k *statepb.Passkey) passkeyBody {
-	return passkeyBody{passkeyID(k), k.GetName(), endpoint.Time(k.GetCreatedAt())}
+func showPasskey(passkey *statepb.Passkey) passkeyBody {
+	return passkeyBody{ID: passkeyID(passkey), Name: passkey.GetName(), CreatedAt: endpoint.Time(passkey.GetCreatedAt())}
 }
 
 func (s *Service) listPasskeys(ctx context.Context, _ *struct{}) (*listPasskeysOutput, error) {
 	out := &listPasskeysOutput{}
 	out.Body.Passkeys = []passkeyBody{}
-	u, _ := s.signedIn(ctx) // others have none
-	for _, k := range u.GetPasskeys() {
-		out.Body.Passkeys = append(out.Body.Passkeys, showPasskey(k))
+	for _, passkey := range signedInUser(endpoint.CallerOf(ctx)).GetPasskeys() {
+		out.Body.Passkeys = append(out.Body.Passkeys, showPasskey(passkey))
 	}
 	return out, nil
 }
 
 func (s *Service) beginPasskey(ctx context.Context, _ *struct{}) (*beginPasskeyOutput, error) {
-	u, err := s.signedIn(ctx)
+	holder, err := passkeyHolder(ctx)
 	if err != nil {
 		return nil, err
 	}
-	who, err := account(u)
-	if err != nil {
-		return nil, err
-	}
-	keys, err := s.passkeySite(ctx)
+	passkeys, err := s.passkeys(ctx)
 	if err != nil {
 		return nil, err
 	}
 	out := &beginPasskeyOutput{}
-	out.Body.Options, out.Body.State, err = keys.BeginRegistration(endpoint.CallerOf(ctx).Origin(), who)
+	out.Body.Options, out.Body.State, err = passkeys.BeginRegistration(endpoint.CallerOf(ctx).Origin(), holder)
 	return out, err
 }
 
-// changePasskeys changes the passkeys of a user.
-func (s *Service) changePasskeys(ctx context.Context, id string, change func(*statepb.User) error) error {
-	_, err := s.changeUser(ctx, endpoint.NewRequest(endpoint.WriteInput{}, http.StatusOK), func() (*state.User, error) { return s.findUser(ctx, id) }, nil, change)
+// changePasskeys changes the passkeys of the user with an id.
+func (s *Service) changePasskeys(ctx context.Context, id string, apply func(*statepb.User) error) error {
+	request := endpoint.NewRequest(endpoint.WriteInput{}, http.StatusOK)
+	_, err := s.changeUser(ctx, request, userChange{find: userNamed(id), apply: apply})
 	return err
 }
 
 func (s *Service) createPasskey(ctx context.Context, in *createPasskeyInput) (*endpoint.Output[passkeyBody], error) {
-	u, err := s.signedIn(ctx)
+	holder, err := passkeyHolder(ctx)
 	if err != nil {
 		return nil, err
 	}
-	name, wrong := link.CleanText("name", in.Body.Name, 100)
-	if wrong != nil {
-		return nil, wrong
+	name, problem := link.CleanText("name", in.Body.Name, 100)
+	if problem != nil {
+		return nil, problem
 	}
-	who, err := account(u)
+	passkey, err := s.verifyNewPasskey(ctx, holder, in.Body.PasskeyAnswer)
 	if err != nil {
 		return nil, err
 	}
-	keys, err := s.passkeySite(ctx)
+	passkey.Name = name
+	err = s.changePasskeys(ctx, holder.ID, func(user *statepb.User) error { return account.AddPasskey(user, passkey) })
 	if err != nil {
 		return nil, err
 	}
-	answered, err := json.Marshal(in.Body.Credential)
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusCreated}, showPasskey(passkey)), nil
+}
+
+// verifyNewPasskey returns the passkey that a device has made, as it is stored.
+func (s *Service) verifyNewPasskey(
+	ctx context.Context, holder *signin.Account, answer PasskeyAnswer,
+) (*statepb.Passkey, error) {
+	passkeys, err := s.passkeys(ctx)
 	if err != nil {
 		return nil, err
 	}
-	made, err := keys.Register(who, in.Body.State, answered)
+	sent, err := json.Marshal(answer.Credential)
 	if err != nil {
 		return nil, err
 	}
-	stored := &statepb.Passkey{Id: made.ID, Name: name, CreatedAt: time.Now().UnixNano()}
-	if stored.Credential, err = json.Marshal(made); err != nil {
+	passkey, err := passkeys.Register(holder, answer.State, sent)
+	if err != nil {
 		return nil, err
 	}
-	if err := s.changePasskeys(ctx, u.GetId(), func(u *statepb.User) error {
-		if len(u.GetPasskeys()) >= maxPasskeys {
-			return endpoint.Problem(http.StatusConflict, "you already have the maximum number of passkeys; delete one first")
-		}
-		u.Passkeys = append(u.Passkeys, stored)
-		return nil
-	}); err != nil {
-		return nil, err
-	}
-	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusCreated}, showPasskey(stored)), nil
+	credential, err := json.Marshal(passkey)
+	return &statepb.Passkey{Id: passkey.ID, Credential: credential, CreatedAt: time.Now().UnixNano()}, err
 }
 
 func (s *Service) deletePasskey(ctx context.Context, in *deletePasskeyInput) (*struct{}, error) {
-	is := func(k *statepb.Passkey) bool { return passkeyID(k) == in.ID }
-	if !slices.ContainsFunc(endpoint.CallerOf(ctx).User().GetPasskeys(), is) {
+	caller := endpoint.CallerOf(ctx)
+	passkeys := caller.User().GetPasskeys()
+	i := slices.IndexFunc(passkeys, func(passkey *statepb.Passkey) bool { return passkeyID(passkey) == in.ID })
+	if i < 0 {
 		return nil, endpoint.Problem(http.StatusNotFound, "there is no passkey "+in.ID)
 	}
-	u, err := s.signedIn(ctx)
+	if signedInUser(caller) == nil {
+		return nil, errTokenWithPasskey
+	}
+	return nil, s.changePasskeys(ctx, caller.ID(), func(user *statepb.User) error {
+		return account.RemovePasskey(user, passkeys[i].GetId())
+	})
+}
+
+func (s *Service) beginPasskeySession(ctx context.Context, _ *struct{}) (*beginPasskeyOutput, error) {
+	passkeys, err := s.passkeys(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return nil, s.changePasskeys(ctx, u.GetId(), func(u *statepb.User) error {
-		u.Passkeys = slices.DeleteFunc(u.Passkeys, is)
-		if len(u.GetPasskeys())+len(u.GetIdentities()) == 0 && u.GetPasswordHash() == "" {
-			return endpoint.Problem(http.StatusConflict, "this passkey is your only way to sign in; choose a password or add another passkey first")
-		}
-		return nil
-	})
+	out := &beginPasskeyOutput{}
+	out.Body.Options, out.Body.State, err = passkeys.BeginSignIn(endpoint.CallerOf(ctx).Origin())
+	return out, err
 }
 
 func (s *Service) createPasskeySession(ctx context.Context, in *passkeySessionInput) (*sessionOutput, error) {
-	if err := s.onlyProvided(ctx); err != nil {
+	if err := s.checkOwnSignIn(ctx); err != nil {
 		return nil, err
 	}
-	keys, err := s.passkeySite(ctx)
+	passkeys, err := s.passkeys(ctx)
 	if err != nil {
 		return nil, err
 	}
-	answered, err := json.Marshal(in.Body.Credential)
+	sent, err := json.Marshal(in.Body.Credential)
 	if err != nil {
 		return nil, err
 	}
-	var found *state.User
-	use, err := keys.SignIn(in.Body.State, answered, func(id string) (*signin.Account, error) {
-		err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-			found, err = state.GetUser(r, id)
-			return err
+	var user *state.User
+	use, err := passkeys.SignIn(in.Body.State, sent, func(id string) (_ *signin.Account, err error) {
+		user, err = endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*state.User, error) {
+			return state.GetUser(r, id)
 		})
-		if err != nil || found == nil || found.GetLeftAt() != 0 {
+		if err != nil || user == nil || user.GetLeftAt() != 0 {
 			return nil, err
 		}
-		return account(found.User)
+		return withPasskeys(user.User)
 	})
 	if err != nil {
 		return nil, err
 	}
-	ctx = as(ctx, found.User)
-	if err := s.changePasskeys(ctx, found.GetId(), func(u *statepb.User) (err error) {
-		for _, k := range u.GetPasskeys() {
-			if bytes.Equal(k.GetId(), use.ID) {
-				k.Credential, err = use.Record(k.GetCredential())
-				return err
-			}
-		}
-		return signin.ErrPasskey
-	}); err != nil {
+	ctx = asUser(ctx, user.User)
+	record := func(latest *statepb.User) error { return account.RecordUse(latest, use) }
+	if err := s.changePasskeys(ctx, user.GetId(), record); err != nil {
 		return nil, err
 	}
-	return s.startSession(ctx, false)
-}
-
-// signInProblem returns the problem for an attempt to sign in that failed.
-func signInProblem(err error) *huma.ErrorModel {
-	switch {
-	case errors.Is(err, signin.ErrNoPasskeys):
-		return endpoint.Problem(http.StatusConflict, err.Error())
-	case errors.Is(err, signin.ErrPasskey), errors.Is(err, signin.ErrAttempt):
-		return endpoint.Problem(http.StatusUnauthorized, err.Error())
-	}
-	return nil
+	return s.startSession(ctx)
 }

@@ -5,58 +5,18 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
+
+	"suodi/control/feature/people/account"
 
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
-	"suodi/control/protocol/sealing"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
-
-// SealingKeys has the key that secrets are stored encrypted with.
-type SealingKeys interface {
-	// MakeSealingKey returns the cluster's key, a new one if there is none.
-	MakeSealingKey(ctx context.Context) (*sealing.Key, error)
-	// FindSealingKey returns the key with an id, nil when no node has it.
-	FindSealingKey(ctx context.Context, id sealing.ID) (*sealing.Key, error)
-}
-
-// seal encrypts a secret; empty stays empty.
-func (s *Service) seal(ctx context.Context, purpose, secret string) ([]byte, error) {
-	if secret == "" {
-		return nil, nil
-	}
-	key, err := s.keys.MakeSealingKey(ctx)
-	if err != nil {
-		return nil, endpoint.Problem(http.StatusServiceUnavailable, "the secret cannot be encrypted, because other nodes do not respond; try again in a few seconds")
-	}
-	return key.Seal(purpose, []byte(secret)), nil
-}
-
-// unseal returns a secret that seal encrypted.
-func (s *Service) unseal(ctx context.Context, purpose string, sealed []byte) (string, error) {
-	if len(sealed) == 0 {
-		return "", nil
-	}
-	id, err := sealing.KeyOf(sealed)
-	if err != nil {
-		return "", err
-	}
-	key, err := s.keys.FindSealingKey(ctx, id)
-	if err != nil {
-		return "", err
-	}
-	if key == nil {
-		return "", endpoint.Problem(http.StatusServiceUnavailable, "the stored secret cannot be decrypted, for example after a restore; an owner has to enter it again")
-	}
-	secret, err := key.Open(purpose, sealed)
-	return string(secret), err
-}
 
 // GroupRole is the role of a provider's group.
 type GroupRole struct {
@@ -105,7 +65,8 @@ func (s *Service) registerProviderSettings(to *endpoint.Operations) {
 		"list-providers", "GET /v1/providers", "providers",
 		"List the providers for single sign-on",
 	), func(ctx context.Context, _ *struct{}) (*listProvidersOutput, error) {
-		return endpoint.ListAll(s.Core, state.Providers, showProvider(ctx), func(out *listProvidersOutput) *[]ProviderBody { return &out.Body.Providers })(ctx, nil)
+		field := func(out *listProvidersOutput) *[]ProviderBody { return &out.Body.Providers }
+		return endpoint.ListAll(s.Core, state.Providers, showProvider(ctx), field)(ctx, nil)
 	})
 	get := func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[ProviderBody], error) {
 		return endpoint.GetOne(s.Core, "provider", state.GetProvider, showProvider(ctx))(ctx, in)
@@ -124,102 +85,170 @@ func (s *Service) registerProviderSettings(to *endpoint.Operations) {
 		"Delete a provider; its users are kept",
 	)
 	remove.DefaultStatus = http.StatusNoContent
-	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/providers", func(name string, expected *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{Operation: &statepb.Operation_DeleteProvider{DeleteProvider: &statepb.DeleteProvider{Name: name, Expected: expected}}}
-	}))
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/providers", deleteProvider))
 }
 
 func showProvider(ctx context.Context) endpoint.ShowFunc[state.Provider, ProviderBody] {
 	origin := endpoint.CallerOf(ctx).Origin()
-	return func(view *catalog.View, p *state.Provider) (ProviderBody, error) {
-		body := ProviderBody{Name: p.GetName(), HasSecret: len(p.GetSecret()) > 0, Redirect: redirectOf(origin, p.GetName()), Changed: endpoint.ChangedOf(view.Actors, p, p.Revision), ProviderFields: ProviderFields{
-			Title: p.GetTitle(), Issuer: p.GetIssuer(), ClientID: p.GetClient(), Scopes: p.GetScopes(), Groups: p.GetGroups(), Trusted: p.GetTrusted(), Only: p.GetOnly(), Header: p.GetHeader(), Networks: p.GetNetworks(),
-		}}
-		body.NeedsApproval = needsApproval(p.Provider)
-		for _, g := range p.GetRoles() {
-			body.Roles = append(body.Roles, GroupRole{g.GetGroup(), showRole(g.GetRole())})
-		}
-		return body, nil
+	return func(view *catalog.View, provider *state.Provider) (ProviderBody, error) {
+		return ProviderBody{
+			Name:           provider.GetName(),
+			ProviderFields: providerFields(provider),
+			HasSecret:      len(provider.GetSecret()) > 0,
+			Redirect:       redirectOf(origin, provider.GetName()),
+			NeedsApproval:  account.NeedsApproval(provider.Provider),
+			Changed:        endpoint.ChangedOf(view.Actors, provider, provider.Revision),
+		}, nil
 	}
 }
 
-func (s *Service) putProvider(ctx context.Context, in *endpoint.PutInput[putProviderInputBody], expected *feedpb.Revision) (*statepb.Operation, error) {
-	f := &in.Body
-	p := &statepb.Provider{
-		Name: in.Name, Issuer: f.Issuer, Client: f.ClientID, Scopes: f.Scopes, Groups: f.Groups, Trusted: f.Trusted, Only: f.Only, Header: f.Header,
+func providerFields(provider *state.Provider) ProviderFields {
+	fields := ProviderFields{
+		Title:    provider.GetTitle(),
+		Issuer:   provider.GetIssuer(),
+		ClientID: provider.GetClient(),
+		Scopes:   provider.GetScopes(),
+		Groups:   provider.GetGroups(),
+		Trusted:  provider.GetTrusted(),
+		Only:     provider.GetOnly(),
+		Header:   provider.GetHeader(),
+		Networks: provider.GetNetworks(),
 	}
-	title, wrong := link.CleanText("title", f.Title, 100)
-	if wrong != nil {
-		return nil, wrong
+	for _, entry := range provider.GetRoles() {
+		fields.Roles = append(fields.Roles, GroupRole{Group: entry.GetGroup(), RoleFields: showRole(entry.GetRole())})
 	}
-	p.Title = title
-	if err := s.checkProvider(f, p); err != nil {
-		return nil, err
-	}
-	d, err := s.LatestChecker(ctx)
+	return fields
+}
+
+func deleteProvider(name string, expected *feedpb.Revision) *statepb.Operation {
+	remove := &statepb.DeleteProvider{Name: name, Expected: expected}
+	return &statepb.Operation{Operation: &statepb.Operation_DeleteProvider{DeleteProvider: remove}}
+}
+
+func (s *Service) putProvider(
+	ctx context.Context, in *endpoint.PutInput[putProviderInputBody], expected *feedpb.Revision,
+) (*statepb.Operation, error) {
+	provider, err := s.checkProvider(in.Name, &in.Body.ProviderFields)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		for _, g := range f.Roles {
-			roles, err := s.roles(d, r, "", []RoleFields{g.RoleFields})
-			if err != nil {
-				return err
-			}
-			p.Roles = append(p.Roles, &statepb.GroupRole{Group: g.Group, Role: roles[0]})
-		}
-		old, err := state.GetProvider(r, in.Name)
-		if err == nil && f.Secret == nil && old != nil && len(old.GetSecret()) > 0 && old.GetIssuer() != p.GetIssuer() {
-			err = endpoint.FieldProblem(http.StatusUnprocessableEntity, "client_secret", "", "was saved for the previous address; enter the one for the new address")
-		}
-		return err
-	}); err != nil {
+	provider.Roles, err = s.checkGroupRoles(ctx, in.Body.Roles)
+	if err != nil {
 		return nil, err
 	}
-	if f.Secret != nil {
-		if p.Secret, err = s.seal(ctx, "provider "+in.Name, *f.Secret); err != nil {
-			return nil, err
-		}
+	keepsSecret := in.Body.Secret == nil
+	if keepsSecret {
+		err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return checkKeptSecret(r, provider) })
+	} else {
+		provider.Secret, err = s.seal(ctx, "provider "+in.Name, *in.Body.Secret)
 	}
-	return &statepb.Operation{Operation: &statepb.Operation_PutProvider{PutProvider: &statepb.PutProvider{Provider: p, Expected: expected, KeepSecret: f.Secret == nil}}}, nil
+	if err != nil {
+		return nil, err
+	}
+	put := &statepb.PutProvider{Provider: provider, Expected: expected, KeepSecret: keepsSecret}
+	return &statepb.Operation{Operation: &statepb.Operation_PutProvider{PutProvider: put}}, nil
 }
 
-// checkProvider checks the fields that say how people are signed in.
-func (s *Service) checkProvider(f *putProviderInputBody, p *statepb.Provider) error {
-	wrong := func(field, value, message string) error {
-		return endpoint.FieldProblem(http.StatusUnprocessableEntity, field, value, message)
+// checkKeptSecret refuses to send a stored secret to another issuer than the one that it was entered for.
+func checkKeptSecret(r raftstore.Reader, provider *statepb.Provider) error {
+	old, err := state.GetProvider(r, provider.GetName())
+	if err != nil || old == nil || len(old.GetSecret()) == 0 || old.GetIssuer() == provider.GetIssuer() {
+		return err
 	}
-	for i, g := range f.Roles {
-		if strings.HasPrefix(g.Group, domainGroup) && domainOf(g.Group) == "" {
-			return wrong(fmt.Sprintf("roles[%d].group", i), g.Group, "is not a domain of e-mail addresses; write it like *@example.com")
+	return endpoint.InvalidField("client_secret", "",
+		"was saved for the previous address; enter the one for the new address")
+}
+
+func (s *Service) checkGroupRoles(ctx context.Context, given []GroupRole) ([]*statepb.GroupRole, error) {
+	checker, err := s.LatestChecker(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) ([]*statepb.GroupRole, error) {
+		var entries []*statepb.GroupRole
+		for _, entry := range given {
+			role, err := entry.check(checker, r, "")
+			if err != nil {
+				return nil, err
+			}
+			entries = append(entries, &statepb.GroupRole{Group: entry.Group, Role: role})
+		}
+		return entries, nil
+	})
+}
+
+// checkProvider returns a provider as it is stored, without its roles and its secret.
+func (s *Service) checkProvider(name string, fields *ProviderFields) (*statepb.Provider, error) {
+	title, problem := link.CleanText("title", fields.Title, 100)
+	if problem != nil {
+		return nil, problem
+	}
+	for i, entry := range fields.Roles {
+		if account.IsMistypedDomain(entry.Group) {
+			return nil, endpoint.InvalidField(fmt.Sprintf("roles[%d].group", i), entry.Group,
+				"is not a domain of e-mail addresses; write it like *@example.com")
 		}
 	}
-	if (f.Issuer == "") == (f.Header == "") {
-		return wrong("issuer", f.Issuer, "or header must be specified, but not both")
+	provider := &statepb.Provider{
+		Name:    name,
+		Title:   title,
+		Issuer:  fields.Issuer,
+		Client:  fields.ClientID,
+		Scopes:  fields.Scopes,
+		Groups:  fields.Groups,
+		Trusted: fields.Trusted,
+		Only:    fields.Only,
+		Header:  fields.Header,
 	}
-	if f.Issuer != "" {
-		at, err := url.Parse(f.Issuer)
-		switch {
-		case err != nil || at.Host == "" || at.User != nil || at.RawQuery != "" || at.Fragment != "" || at.Scheme != "https" && at.Scheme != "http":
-			return wrong("issuer", f.Issuer, "is not an address like https://login.example.com")
-		case at.Scheme == "http" && s.serviceAddresses == nil:
-			return wrong("issuer", f.Issuer, "must begin with https://; to allow http:// on your own network, start the nodes with --private-services yes")
-		case f.ClientID == "":
-			return wrong("client_id", "", "is missing; the provider gives you one when you register this server there")
-		case len(f.Networks) > 0:
-			return wrong("networks", "", "are only for a proxy; leave them out")
-		}
-		return nil
+	var err error
+	switch {
+	case (fields.Issuer == "") == (fields.Header == ""):
+		err = endpoint.InvalidField("issuer", fields.Issuer, "or header must be specified, but not both")
+	case fields.Issuer != "":
+		err = s.checkOpenID(fields)
+	default:
+		provider.Networks, err = checkProxyNetworks(fields.Networks)
 	}
-	if len(f.Networks) == 0 {
-		return wrong("networks", "", "must say where the proxy connects from; otherwise anybody could send the header")
-	}
-	for _, text := range f.Networks {
-		network, err := auth.ParseNetwork(text)
-		if err != nil {
-			return wrong("networks", text, err.Error())
-		}
-		p.Networks = append(p.Networks, network.String())
+	return provider, err
+}
+
+// checkOpenID checks the fields of a provider of OpenID Connect.
+func (s *Service) checkOpenID(fields *ProviderFields) error {
+	issuer, err := url.Parse(fields.Issuer)
+	switch {
+	case err != nil || !isPlainWebAddress(issuer):
+		return endpoint.InvalidField("issuer", fields.Issuer, "is not an address like https://login.example.com")
+	case issuer.Scheme == "http" && s.serviceAddresses == nil:
+		return endpoint.InvalidField("issuer", fields.Issuer,
+			"must begin with https://; to allow http:// on your own network, start the nodes with --private-services yes")
+	case fields.ClientID == "":
+		return endpoint.InvalidField("client_id", "",
+			"is missing; the provider gives you one when you register this server there")
+	case len(fields.Networks) > 0:
+		return endpoint.InvalidField("networks", "", "are only for a proxy; leave them out")
 	}
 	return nil
+}
+
+// isPlainWebAddress reports whether a URL has a host and perhaps a path, and nothing else.
+func isPlainWebAddress(address *url.URL) bool {
+	isWeb := address.Scheme == "https" || address.Scheme == "http"
+	return isWeb && address.Host != "" && address.User == nil && address.RawQuery == "" && address.Fragment == ""
+}
+
+// checkProxyNetworks returns the networks that a proxy connects from as they are stored.
+func checkProxyNetworks(texts []string) ([]string, error) {
+	if len(texts) == 0 {
+		return nil, endpoint.InvalidField("networks", "",
+			"must say where the proxy connects from; otherwise anybody could send the header")
+	}
+	var networks []string
+	for _, text := range texts {
+		network, err := auth.ParseNetwork(text)
+		if err != nil {
+			return nil, endpoint.InvalidField("networks", text, err.Error())
+		}
+		networks = append(networks, network.String())
+	}
+	return networks, nil
 }

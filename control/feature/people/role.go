@@ -2,12 +2,9 @@ package people
 
 import (
 	"fmt"
-	"net/http"
-	"slices"
 
-	"google.golang.org/protobuf/proto"
+	"suodi/control/feature/people/account"
 
-	"suodi/control/access/auth"
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
 	"suodi/control/protocol/link"
@@ -27,8 +24,15 @@ type RoleFields struct {
 	Groups   bool     `json:"from_groups,omitempty" doc:"Whether a user has this role because of their groups at a provider, and may lose it when they sign in there again."`
 }
 
-func showRole(r *statepb.Role) RoleFields {
-	return RoleFields{r.GetRole(), r.GetDomain(), r.GetSpace(), r.GetTags(), r.GetTemplate(), r.GetFromGroups()}
+func showRole(role *statepb.Role) RoleFields {
+	return RoleFields{
+		Role:     role.GetRole(),
+		Domain:   role.GetDomain(),
+		Space:    role.GetSpace(),
+		Tags:     role.GetTags(),
+		Template: role.GetTemplate(),
+		Groups:   role.GetFromGroups(),
+	}
 }
 
 // widest returns the widest of some roles, empty for none.
@@ -42,67 +46,53 @@ func widest(roles []RoleFields) string {
 	return string(best)
 }
 
-// roles checks the roles that somebody is given.
-func (s *Service) roles(d *catalog.Checker, r raftstore.Reader, field string, given []RoleFields) (roles []*statepb.Role, err error) {
-	for i, f := range given {
-		at := func(name string) string {
-			if field != "" {
-				return fmt.Sprintf("%s[%d].%s", field, i, name)
-			}
-			return name
+// checkRoles returns the roles in the field "roles" of a request as they are stored.
+func checkRoles(checker *catalog.Checker, r raftstore.Reader, given []RoleFields) ([]*statepb.Role, error) {
+	var roles []*statepb.Role
+	for i, fields := range given {
+		prefix := fmt.Sprintf("roles[%d].", i)
+		role, err := fields.check(checker, r, prefix)
+		if err != nil {
+			return nil, err
 		}
-		wrong := func(name, value, message string) error {
-			return endpoint.FieldProblem(http.StatusUnprocessableEntity, at(name), value, message)
-		}
-		role := &statepb.Role{Role: f.Role, Space: f.Space, Tags: f.Tags, Template: f.Template, FromGroups: f.Groups}
-		if f.Domain != "" {
-			domain, err := link.ParseDomain(f.Domain)
-			if _, known := d.Domains[domain]; err != nil || !known {
-				return nil, wrong("domain", f.Domain, "is not registered; GET /v1/domains lists the registered domains")
-			}
-			role.Domain = string(domain)
-		}
-		if f.Space != "" {
-			if space, err := state.GetSpace(r, f.Space); err != nil || space == nil {
-				return nil, wrong("space", f.Space, "is not a space; GET /v1/spaces lists them")
-			}
-		}
-		if people.Role(f.Role) != people.Creator && (f.Template != "" || len(f.Tags) > 0) {
-			return nil, wrong("template", f.Template, "and tags are only for creators; leave them out")
-		}
-		tags, wrongTags := link.CheckTags(f.Tags)
-		if len(wrongTags) > 0 {
-			e := wrongTags[0]
-			return nil, wrong(e.Field, e.Value, e.Reason+"; "+e.Hint)
-		}
-		role.Tags = tags
-		if f.Template != "" {
-			if t, err := state.GetTemplate(r, f.Template); err != nil || t == nil {
-				return nil, wrong("template", f.Template, "is not a template; GET /v1/templates lists them")
-			}
-		}
-		if slices.ContainsFunc(roles, func(o *statepb.Role) bool {
-			return o.GetDomain() == role.GetDomain() && o.GetSpace() == role.GetSpace()
-		}) {
-			return nil, wrong("role", f.Role, "is a second role for the same links; keep one")
+		if account.IndexOfPlace(roles, role) >= 0 {
+			return nil, endpoint.InvalidField(prefix+"role", fields.Role, "is a second role for the same links; keep one")
 		}
 		roles = append(roles, role)
 	}
 	return roles, nil
 }
 
-// managed refuses to change roles outside the places whose people the caller manages.
-func managed(grant auth.Grant, before, after []*statepb.Role) error {
-	others := func(roles []*statepb.Role) (out []*statepb.Role) {
-		for _, r := range roles {
-			if !grant.Manages(r.GetDomain(), r.GetSpace()) {
-				out = append(out, r)
-			}
+// check returns a role as it is stored. Problems name its fields with a prefix.
+func (f RoleFields) check(checker *catalog.Checker, r raftstore.Reader, prefix string) (*statepb.Role, error) {
+	role := &statepb.Role{Role: f.Role, Space: f.Space, Template: f.Template, FromGroups: f.Groups}
+	if f.Domain != "" {
+		domain, err := link.ParseDomain(f.Domain)
+		if _, known := checker.Domains[domain]; err != nil || !known {
+			return nil, endpoint.InvalidField(prefix+"domain", f.Domain,
+				"is not registered; GET /v1/domains lists the registered domains")
 		}
-		return out
+		role.Domain = string(domain)
 	}
-	if !slices.EqualFunc(others(before), others(after), func(a, b *statepb.Role) bool { return proto.Equal(a, b) }) {
-		return endpoint.Problem(http.StatusForbidden, "you can only assign and remove roles for the domains and spaces that you own")
+	if f.Space != "" {
+		if space, err := state.GetSpace(r, f.Space); err != nil || space == nil {
+			return nil, endpoint.InvalidField(prefix+"space", f.Space, "is not a space; GET /v1/spaces lists them")
+		}
 	}
-	return nil
+	if people.Role(f.Role) != people.Creator && (f.Template != "" || len(f.Tags) > 0) {
+		return nil, endpoint.InvalidField(prefix+"template", f.Template, "and tags are only for creators; leave them out")
+	}
+	tags, problems := link.CheckTags(f.Tags)
+	if len(problems) > 0 {
+		first := problems[0]
+		return nil, endpoint.InvalidField(prefix+first.Field, first.Value, first.Reason+"; "+first.Hint)
+	}
+	role.Tags = tags
+	if f.Template != "" {
+		if template, err := state.GetTemplate(r, f.Template); err != nil || template == nil {
+			return nil, endpoint.InvalidField(prefix+"template", f.Template,
+				"is not a template; GET /v1/templates lists them")
+		}
+	}
+	return role, nil
 }

@@ -50,7 +50,7 @@ func New(core *endpoint.Core, config Config) *Service {
 
 // Register adds the feature's operations to the API.
 func (s *Service) Register(to *endpoint.Operations) {
-	to.Explain(signInProblem)
+	to.Explain(problemOf)
 	s.registerTokens(to)
 	s.registerSessions(to)
 	s.registerPasskeys(to)

@@ -2,19 +2,18 @@ package people
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"net/http"
 	"net/netip"
-	"slices"
-	"strings"
 	"time"
 
-	"suodi/control/access/auth"
+	"suodi/control/feature/people/account"
+
 	"suodi/control/api/endpoint"
 	"suodi/control/lib/qr"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
-	"suodi/raftstore"
 )
 
 const (
@@ -22,12 +21,10 @@ const (
 	sessionLife = 30 * 24 * time.Hour
 	// confirmLife is how long a session waits until it is confirmed.
 	confirmLife = 2 * time.Minute
-	// clockSkew is by how much nodes' clocks may differ: what ends soon must not have ended already on another node.
-	clockSkew = 2 * time.Minute
+	// codeLife is how long a sign-in code is valid, unless the request says otherwise.
+	codeLife = 10 * time.Minute
 	// signInTimeout is how long opening a session with a code may take.
 	signInTimeout = 10 * time.Second
-	// maxAgent is how much of a browser's User-Agent is stored, in bytes.
-	maxAgent = 256
 	// Current is the id that stands for the session of the request itself.
 	Current = "current"
 )
@@ -49,22 +46,44 @@ type sessionBody struct {
 	TokenRights
 }
 
-func (s *Service) showSession(session *statepb.Token, by *state.Holder, ask endpoint.Caller) sessionBody {
+// showSession returns a session of a holder as a caller sees it. The token is nil if they have sent an API token.
+func (s *Service) showSession(token *statepb.Token, holder *state.Holder, caller endpoint.Caller) sessionBody {
+	session := token.GetSession()
 	body := sessionBody{
-		ID: session.GetId(), Token: by.Token.GetId(), Name: by.Token.GetName(), Agent: session.GetSession().GetAgent(), Address: session.GetSession().GetAddress(),
-		Waits: session.GetSession().GetWaits(), Current: session != nil && bytes.Equal(session.GetHash(), ask.TokenHash()), CreatedAt: endpoint.OptionalTime(session.GetCreatedAt()),
-		ExpiresAt: endpoint.OptionalTime(session.GetExpiresAt()), LastUsedAt: endpoint.OptionalTime(session.GetLastUsedAt()), TokenRights: rightsOf(by.Token, by.Grant),
+		ID:          token.GetId(),
+		Token:       holder.Token.GetId(),
+		Name:        holder.Token.GetName(),
+		Agent:       session.GetAgent(),
+		Address:     session.GetAddress(),
+		Waits:       session.GetWaits(),
+		Current:     token != nil && isCurrent(token, caller),
+		CreatedAt:   endpoint.OptionalTime(token.GetCreatedAt()),
+		ExpiresAt:   endpoint.OptionalTime(token.GetExpiresAt()),
+		LastUsedAt:  endpoint.OptionalTime(token.GetLastUsedAt()),
+		TokenRights: rightsOf(holder.Token, holder.Grant),
 	}
 	if from, err := netip.ParseAddr(body.Address); err == nil {
 		body.Place = s.Country.Lookup(from.As16()).Code()
 	}
-	if by.User != nil {
-		body.User = by.User.GetId()
-		if by.Token == nil {
-			body.Name = by.User.GetName()
+	if holder.User != nil {
+		body.User = holder.User.GetId()
+		if holder.Token == nil {
+			body.Name = holder.User.GetName()
 		}
 	}
 	return body
+}
+
+// isCurrent reports whether a caller has sent their request with a session.
+func isCurrent(session *statepb.Token, caller endpoint.Caller) bool {
+	return bytes.Equal(session.GetHash(), caller.TokenHash())
+}
+
+type createSessionInput struct {
+	Body *struct {
+		User     string `json:"user" minLength:"1" maxLength:"800" doc:"Name or e-mail address."`
+		Password string `json:"password" maxLength:"1024"`
+	}
 }
 
 type sessionOutput struct {
@@ -140,205 +159,157 @@ func (s *Service) registerSessions(to *endpoint.Operations) {
 	endpoint.Register(to, all, s.endOtherSessions)
 }
 
-// sessionEnd returns when a session that begins now ends: at the latest with the token that opens it, or when
-// the person must sign in at their provider again.
-func sessionEnd(c endpoint.Caller, life time.Duration) int64 {
-	ends := time.Now().Add(life).UnixNano()
-	for _, last := range []int64{c.Holder().Token.GetExpiresAt(), c.SessionsEnd()} {
-		if last != 0 {
-			ends = min(ends, last)
-		}
+// signedInUser returns the caller if they are a user who has signed in, and nil for services and tokens.
+func signedInUser(caller endpoint.Caller) *statepb.User {
+	if caller.User() == nil || caller.Holder().Token != nil {
+		return nil
 	}
-	return ends
+	return caller.User()
 }
 
-// sessionToken returns a new token for a session, or for a sign-in code.
-func sessionToken(c endpoint.Caller, life time.Duration, s *statepb.Session) (made *statepb.Token, text string) {
-	text = auth.NewToken()
-	s.Address, s.Until = c.Address().String(), c.SessionsEnd()
-	if s.GetCode() || s.GetWaits() {
-		life += clockSkew
-	}
-	made = &statepb.Token{Hash: auth.Hash(text), ExpiresAt: sessionEnd(c, life), Session: s}
-	if by := c.Holder().Token; by != nil {
-		made.Name, made.Scopes, made.Domains = by.GetName(), by.GetScopes(), by.GetDomains()
-		made.Session.By = &statepb.Session_Token{Token: by.GetHash()}
-	} else {
-		made.Session.By = &statepb.Session_User{User: c.User().GetId()}
-	}
-	if !s.GetCode() {
-		made.Session.Agent = strings.ToValidUTF8(c.Agent()[:min(len(c.Agent()), maxAgent)], "")
-	}
-	made.Id = auth.ID(made.GetHash())
-	return made, text
+// asUser returns a context for requests on behalf of a user.
+func asUser(ctx context.Context, user *statepb.User) context.Context {
+	return endpoint.WithCaller(ctx, endpoint.CallerOf(ctx).AsUser(user))
 }
 
-// open stores a session or a sign-in code for the caller.
-func (s *Service) open(ctx context.Context, life time.Duration, kind *statepb.Session) (made *statepb.Token, text string, err error) {
-	made, text = sessionToken(endpoint.CallerOf(ctx), life, kind)
-	op := &statepb.Operation{Operation: &statepb.Operation_PutSession{PutSession: &statepb.PutSession{Session: made}}}
-	old, err := s.sessionsAreTokens(ctx)
-	if err != nil {
-		return nil, "", err
+func openerOf(ctx context.Context) account.Opener {
+	caller := endpoint.CallerOf(ctx)
+	return account.Opener{
+		Holder: caller.Holder(), Until: caller.SessionsEnd(), Address: caller.Address(), Agent: caller.Agent(),
 	}
-	if old && !kind.GetWaits() { // they would not wait there
-		made.Session.Address = "" // nodes of the older version do not know it
-		op = &statepb.Operation{Operation: &statepb.Operation_PutToken{PutToken: &statepb.PutToken{Token: made}}}
-	}
-	made.CreatedAt = time.Now().UnixNano() // approximately what the state stores
-	return made, text, s.proposeSessions(ctx, op)
 }
 
-// sessionsAreTokens reports whether sessions are still stored among the tokens, for nodes of an older
-// version.
-func (s *Service) sessionsAreTokens(ctx context.Context) (are bool, err error) {
-	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		version, err := state.ClusterVersion(r)
-		are = version < state.PeopleVersion
-		return err
-	})
-	return are, err
-}
-
-// end ends sessions.
-func (s *Service) end(ctx context.Context, sessions ...*statepb.Token) error {
-	old, err := s.sessionsAreTokens(ctx)
-	if err != nil || len(sessions) == 0 {
-		return err
-	}
-	var ops []*statepb.Operation
-	all := &statepb.EndSessions{}
-	for _, t := range sessions {
-		all.Hashes = append(all.Hashes, t.GetHash())
-		ops = append(ops, &statepb.Operation{Operation: &statepb.Operation_DeleteToken{DeleteToken: &statepb.DeleteToken{Id: t.GetId()}}})
-	}
-	if !old {
-		ops = []*statepb.Operation{{Operation: &statepb.Operation_EndSessions{EndSessions: all}}}
-	}
-	return s.proposeSessions(ctx, ops...)
-}
-
-// proposeSessions changes sessions and users on behalf of the control plane: everybody may open and end
-// their own sessions even if they may not change tokens. The error is that of the last operation.
-func (s *Service) proposeSessions(ctx context.Context, ops ...*statepb.Operation) error {
-	c := endpoint.CallerOf(ctx)
-	command := &statepb.Command{Actor: c.ID(), Operations: ops, Origin: &statepb.Origin{
-		Token: c.TokenName(), Address: c.Address().String(), Request: c.RequestID(), Operation: c.Operation(),
-	}}
+// proposeOwn changes sessions and users with the control plane's rights, and records that for the caller: everybody may
+// open and end their own sessions even if they may not change tokens. The error is that of the last operation.
+func (s *Service) proposeOwn(ctx context.Context, operations ...*statepb.Operation) error {
+	caller := endpoint.CallerOf(ctx)
+	command := &statepb.Command{Actor: caller.ID(), Operations: operations, Origin: caller.AuditOrigin()}
 	result, err := s.Backend.Propose(endpoint.WithoutCaller(ctx), command)
 	if err != nil {
 		return err
 	}
-	return state.Refused(result.GetOutcomes()[len(ops)-1])
+	return state.Refused(result.GetOutcomes()[len(operations)-1])
 }
 
-// as returns a context for requests on behalf of a user.
-func as(ctx context.Context, u *statepb.User) context.Context {
-	return endpoint.WithCaller(ctx, endpoint.CallerOf(ctx).AsUser(u))
+func putSessionOperation(token *statepb.Token) *statepb.Operation {
+	return &statepb.Operation{Operation: &statepb.Operation_PutSession{PutSession: &statepb.PutSession{Session: token}}}
 }
 
-type createSessionInput struct {
-	Body *struct {
-		User     string `json:"user" minLength:"1" maxLength:"800" doc:"Name or e-mail address."`
-		Password string `json:"password" maxLength:"1024"`
+// storeSession stores a session or a sign-in code for the caller, and returns its token with the token's text.
+func (s *Service) storeSession(
+	ctx context.Context, session *statepb.Session, life time.Duration,
+) (*statepb.Token, string, error) {
+	areTokens, err := endpoint.Local(ctx, s.Core, account.SessionsAreTokens)
+	if err != nil {
+		return nil, "", err
 	}
+	token, text := openerOf(ctx).NewSession(session, life, time.Now())
+	token.CreatedAt = time.Now().UnixNano() // This is approximately what the state stores.
+	operation := putSessionOperation(token)
+	// Nodes of the older version know neither a session's address, nor that it waits.
+	if areTokens && !session.GetWaits() {
+		session.Address = ""
+		operation = putTokenOperation(token)
+	}
+	return token, text, s.proposeOwn(ctx, operation)
 }
 
 func (s *Service) createSession(ctx context.Context, in *createSessionInput) (*sessionOutput, error) {
-	c := endpoint.CallerOf(ctx)
-	if in.Body != nil {
-		if err := s.onlyProvided(ctx); err != nil {
-			return nil, err
-		}
-		u, err := s.checkPassword(ctx, in.Body.User, in.Body.Password)
-		if err != nil {
-			return nil, err
-		}
-		return s.startSession(as(ctx, u), false)
+	caller := endpoint.CallerOf(ctx)
+	switch {
+	case in.Body != nil:
+		return s.signInWithPassword(ctx, in.Body.User, in.Body.Password)
+	case caller.Holder() == nil:
+		return nil, endpoint.Problem(http.StatusUnauthorized,
+			"the request has no token, and no name and password in its body")
+	case caller.Session().GetSession().GetCode():
+		return s.signInWithCode(ctx)
 	}
-	if c.Holder() == nil {
-		return nil, endpoint.Problem(http.StatusUnauthorized, "the request has no token, and no name and password in its body")
-	}
-	waits := c.Session().GetSession().GetWaits()
-	if c.Session().GetSession().GetCode() {
-		// Delete the code first, so that it cannot be used again. The rest is done for the token or
-		// user that created it, and is not cancelled with the code.
-		if s.end(ctx, c.Session()) != nil {
-			return nil, endpoint.ErrRevoked
-		}
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(endpoint.WithCaller(context.WithoutCancel(ctx), c.WithoutCode()), signInTimeout)
-		defer cancel()
-	}
-	return s.startSession(ctx, waits)
+	// A session that waits does not get here.
+	return s.startSession(ctx)
 }
 
-// startSession signs in the caller, at once or when they have confirmed it elsewhere.
-func (s *Service) startSession(ctx context.Context, waits bool) (*sessionOutput, error) {
-	life := sessionLife
-	if waits {
-		life = confirmLife
+func (s *Service) signInWithPassword(ctx context.Context, name, password string) (*sessionOutput, error) {
+	if err := s.checkOwnSignIn(ctx); err != nil {
+		return nil, err
 	}
-	made, text, err := s.open(ctx, life, &statepb.Session{Waits: waits})
+	user, err := s.checkPassword(ctx, name, password)
 	if err != nil {
 		return nil, err
 	}
-	c := endpoint.CallerOf(ctx)
-	// The cookie of one that waits lasts as long as others, because nothing renews it after the confirmation.
-	out := &sessionOutput{Status: http.StatusCreated, SetCookie: c.Cookie().With(text, sessionLife), Body: s.showSession(made, c.Holder(), c)}
-	out.Body.Current = true
-	if c.User() != nil && c.Holder().Token == nil && !c.InBrowser() {
-		out.Body.Token = text
+	return s.startSession(asUser(ctx, user))
+}
+
+// signInWithCode deletes the code first, so that it cannot be used again. The rest is done for the token or user that
+// created it, and is not cancelled with the code.
+func (s *Service) signInWithCode(ctx context.Context) (*sessionOutput, error) {
+	caller := endpoint.CallerOf(ctx)
+	code := caller.Session()
+	if err := s.endSessions(ctx, code); err != nil {
+		return nil, endpoint.ErrRevoked
 	}
-	return out, nil
+	ctx = endpoint.WithCaller(context.WithoutCancel(ctx), caller.WithoutCode())
+	ctx, cancel := context.WithTimeout(ctx, signInTimeout)
+	defer cancel()
+	if code.GetSession().GetWaits() {
+		return s.openSession(ctx, &statepb.Session{Waits: true}, confirmLife)
+	}
+	return s.startSession(ctx)
+}
+
+// startSession signs in the caller.
+func (s *Service) startSession(ctx context.Context) (*sessionOutput, error) {
+	return s.openSession(ctx, &statepb.Session{}, sessionLife)
+}
+
+// openSession stores a session, and answers with it.
+func (s *Service) openSession(
+	ctx context.Context, session *statepb.Session, life time.Duration,
+) (*sessionOutput, error) {
+	token, text, err := s.storeSession(ctx, session, life)
+	if err != nil {
+		return nil, err
+	}
+	caller := endpoint.CallerOf(ctx)
+	body := s.showSession(token, caller.Holder(), caller)
+	body.Current = true
+	if signedInUser(caller) != nil && !caller.InBrowser() {
+		body.Token = text
+	}
+	// The cookie of one that waits lasts as long as others, because nothing renews it after the confirmation.
+	cookie := caller.Cookie().With(text, sessionLife)
+	return &sessionOutput{Status: http.StatusCreated, SetCookie: cookie, Body: body}, nil
 }
 
 func (s *Service) createSessionCode(ctx context.Context, in *sessionCodeInput) (*sessionCodeOutput, error) {
-	life := 10 * time.Minute
-	if in.Body.ExpiresIn != 0 {
-		life = time.Duration(in.Body.ExpiresIn) * time.Second
-	}
-	_, text, err := s.open(ctx, life, &statepb.Session{Code: true, Waits: in.Body.Confirm})
+	life := cmp.Or(time.Duration(in.Body.ExpiresIn)*time.Second, codeLife)
+	_, text, err := s.storeSession(ctx, &statepb.Session{Code: true, Waits: in.Body.Confirm}, life)
 	if err != nil {
 		return nil, err
 	}
 	out := &sessionCodeOutput{Status: http.StatusCreated}
-	// Browsers do not send fragments, so that the code appears in no server's log.
-	out.Body.Code, out.Body.Path, out.Body.ExpiresAt = text, "/#code="+text, time.Unix(0, sessionEnd(endpoint.CallerOf(ctx), life)).UTC()
+	out.Body.Code = text
+	// Browsers do not send fragments, so the code appears in no server's log.
+	out.Body.Path = "/#code=" + text
+	out.Body.ExpiresAt = endpoint.Time(openerOf(ctx).SessionEnd(life, time.Now()))
 	if in.Body.Confirm {
-		code, err := qr.Encode(endpoint.CallerOf(ctx).Origin()+out.Body.Path, qr.Options{})
-		var picture bytes.Buffer
-		if err == nil {
-			err = code.Draw(&picture, qr.SVG)
-		}
-		out.Body.Picture = picture.String()
-		return out, err
+		out.Body.Picture, err = drawSVG(endpoint.CallerOf(ctx).Origin() + out.Body.Path)
 	}
-	return out, nil
+	return out, err
 }
 
-// confirmSession lets a session begin that waits for it. Only its own user or token can do that.
-func (s *Service) confirmSession(ctx context.Context, in *struct {
-	ID string `path:"id" maxLength:"64" doc:"The session's id."`
-},
-) (*struct{}, error) {
-	c := endpoint.CallerOf(ctx)
-	seen, err := s.visibleSessions(ctx)
+// drawSVG returns a text as a QR code.
+func drawSVG(text string) (string, error) {
+	code, err := qr.Encode(text, qr.Options{})
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	i := slices.IndexFunc(seen, func(t openSession) bool {
-		return t.GetId() == in.ID && t.GetSession().GetWaits() && !t.GetSession().GetCode() && state.SessionOwner(t.Token) == c.SessionOwner()
-	})
-	if i < 0 {
-		return nil, endpoint.Problem(http.StatusNotFound, "no session "+in.ID+" is waiting for you to confirm it; create a new code, and confirm within two minutes")
-	}
-	made := seen[i].Token
-	made.Session.Waits, made.ExpiresAt = false, sessionEnd(c, sessionLife)
-	return nil, s.proposeSessions(ctx, &statepb.Operation{Operation: &statepb.Operation_PutSession{PutSession: &statepb.PutSession{Session: made}}})
+	var picture bytes.Buffer
+	err = code.Draw(&picture, qr.SVG)
+	return picture.String(), err
 }
 
 func (s *Service) getSession(ctx context.Context, _ *struct{}) (*getSessionOutput, error) {
-	c := endpoint.CallerOf(ctx)
-	return &getSessionOutput{Body: s.showSession(c.Session(), c.Holder(), c)}, nil
+	caller := endpoint.CallerOf(ctx)
+	return &getSessionOutput{Body: s.showSession(caller.Session(), caller.Holder(), caller)}, nil
 }

@@ -1,17 +1,15 @@
 package people
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
 
+	"suodi/control/feature/people/account"
+
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
-	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
@@ -26,105 +24,121 @@ type listSessionsOutput struct {
 	}
 }
 
-// openSession is a session that has not ended, and on whose behalf it acts.
-type openSession struct {
-	*statepb.Token
-	by *state.Holder
-}
-
-// maxListed is how many sessions are listed.
-const maxListed = 1000
-
-// visibleSessions returns the sessions that the caller may see and end, oldest first: their own, or all
-// with the scope admin.
-func (s *Service) visibleSessions(ctx context.Context) (seen []openSession, err error) {
-	c, now := endpoint.CallerOf(ctx), time.Now().UnixNano()
-	all := c.Grant().Has(auth.Admin)
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		add := func(t *statepb.Token) error {
-			if state.Expired(t, now) || t.GetSession() == nil || !all && state.SessionOwner(t) != c.SessionOwner() {
-				return nil
-			}
-			by, err := state.HolderOf(r, t, now)
-			if by != nil {
-				seen = append(seen, openSession{t, by})
-			}
-			return err
-		}
-		version, err := state.ClusterVersion(r)
-		if err != nil {
-			return err
-		}
-		var own []*statepb.Token
-		switch {
-		case version < state.PeopleVersion:
-			own, err = state.Tokens(r)
-		case all:
-			return state.EachSession(r, add)
-		default:
-			own, err = state.SessionsOf(r, c.SessionOwner())
-		}
-		for _, t := range own {
-			err = errors.Join(err, add(t))
-		}
-		return err
-	})
-	slices.SortStableFunc(seen, func(a, b openSession) int { return cmp.Compare(a.GetCreatedAt(), b.GetCreatedAt()) })
-	return seen, err
-}
-
-func (s *Service) listSessions(ctx context.Context, _ *struct{}) (*listSessionsOutput, error) {
-	seen, err := s.visibleSessions(ctx)
-	if err != nil {
-		return nil, err
-	}
-	seen = slices.DeleteFunc(seen, func(t openSession) bool { return t.GetSession().GetCode() })
-	out := &listSessionsOutput{}
-	out.Body.Sessions = []sessionBody{}
-	for _, t := range seen[max(0, len(seen)-maxListed):] {
-		out.Body.Sessions = append(out.Body.Sessions, s.showSession(t.Token, t.by, endpoint.CallerOf(ctx)))
-	}
-	return out, nil
+type confirmSessionInput struct {
+	ID string `path:"id" maxLength:"64" doc:"The session's id."`
 }
 
 type endSessionInput struct {
 	ID string `path:"id" maxLength:"64" doc:"The session's id, or current."`
 }
 
-func (s *Service) endSession(ctx context.Context, in *endSessionInput) (*endSessionOutput, error) {
-	c := endpoint.CallerOf(ctx)
-	seen, err := s.visibleSessions(ctx)
+// maxListed is how many sessions are listed.
+const maxListed = 1000
+
+// visibleSessions returns the sessions that the caller may see and end: their own, or all with the scope admin.
+func (s *Service) visibleSessions(ctx context.Context) ([]account.Session, error) {
+	if endpoint.CallerOf(ctx).Grant().Has(auth.Admin) {
+		return s.sessionsOf(ctx, account.Everybody)
+	}
+	return s.ownSessions(ctx)
+}
+
+func (s *Service) ownSessions(ctx context.Context) ([]account.Session, error) {
+	return s.sessionsOf(ctx, endpoint.CallerOf(ctx).SessionOwner())
+}
+
+func (s *Service) sessionsOf(ctx context.Context, owner string) ([]account.Session, error) {
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) ([]account.Session, error) {
+		return account.Sessions(r, owner, time.Now())
+	})
+}
+
+func (s *Service) listSessions(ctx context.Context, _ *struct{}) (*listSessionsOutput, error) {
+	sessions, err := s.visibleSessions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(seen, func(t openSession) bool {
-		return t.GetId() == in.ID || in.ID == Current && bytes.Equal(t.GetHash(), c.TokenHash())
+	sessions = slices.DeleteFunc(sessions, func(session account.Session) bool { return session.GetSession().GetCode() })
+	caller := endpoint.CallerOf(ctx)
+	out := &listSessionsOutput{}
+	out.Body.Sessions = []sessionBody{}
+	for _, session := range sessions[max(0, len(sessions)-maxListed):] {
+		out.Body.Sessions = append(out.Body.Sessions, s.showSession(session.Token, session.Holder, caller))
+	}
+	return out, nil
+}
+
+// confirmSession lets a session begin that waits for it. Only its own user or token can do that.
+func (s *Service) confirmSession(ctx context.Context, in *confirmSessionInput) (*struct{}, error) {
+	sessions, err := s.ownSessions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(sessions, func(session account.Session) bool {
+		return session.GetId() == in.ID && session.GetSession().GetWaits() && !session.GetSession().GetCode()
+	})
+	if i < 0 {
+		return nil, endpoint.Problem(http.StatusNotFound,
+			"no session "+in.ID+" is waiting for you to confirm it; create a new code, and confirm within two minutes")
+	}
+	token := sessions[i].Token
+	token.Session.Waits = false
+	token.ExpiresAt = openerOf(ctx).SessionEnd(sessionLife, time.Now())
+	return nil, s.proposeOwn(ctx, putSessionOperation(token))
+}
+
+func (s *Service) endSession(ctx context.Context, in *endSessionInput) (*endSessionOutput, error) {
+	caller := endpoint.CallerOf(ctx)
+	sessions, err := s.visibleSessions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(sessions, func(session account.Session) bool {
+		return session.GetId() == in.ID || in.ID == Current && isCurrent(session.Token, caller)
 	})
 	if i < 0 {
 		return nil, endpoint.Problem(http.StatusNotFound, "there is no session "+in.ID+"; GET /v1/sessions lists them")
 	}
-	if err := s.end(ctx, seen[i].Token); err != nil {
+	if err := s.endSessions(ctx, sessions[i].Token); err != nil {
 		return nil, err
 	}
 	out := &endSessionOutput{}
-	if bytes.Equal(seen[i].GetHash(), c.TokenHash()) {
-		out.SetCookie = []http.Cookie{c.Cookie().With("", -time.Second)}
+	if isCurrent(sessions[i].Token, caller) {
+		out.SetCookie = []http.Cookie{caller.Cookie().With("", -time.Second)}
 	}
 	return out, nil
 }
 
 // endOtherSessions ends all sessions and sign-in codes of the caller but the one of the request.
 func (s *Service) endOtherSessions(ctx context.Context, _ *struct{}) (*struct{}, error) {
-	c := endpoint.CallerOf(ctx)
-	seen, err := s.visibleSessions(ctx)
+	sessions, err := s.ownSessions(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var others []*statepb.Token
-	for _, t := range seen {
-		if state.SessionOwner(t.Token) == c.SessionOwner() && !bytes.Equal(t.GetHash(), c.TokenHash()) {
-			others = append(others, t.Token)
+	for _, session := range sessions {
+		if !isCurrent(session.Token, endpoint.CallerOf(ctx)) {
+			others = append(others, session.Token)
 		}
 	}
-	return nil, s.end(ctx, others...)
+	return nil, s.endSessions(ctx, others...)
+}
+
+func (s *Service) endSessions(ctx context.Context, sessions ...*statepb.Token) error {
+	areTokens, err := endpoint.Local(ctx, s.Core, account.SessionsAreTokens)
+	if err != nil || len(sessions) == 0 {
+		return err
+	}
+	if areTokens {
+		var deletions []*statepb.Operation
+		for _, session := range sessions {
+			deletions = append(deletions, deleteTokenOperation(session.GetId()))
+		}
+		return s.proposeOwn(ctx, deletions...)
+	}
+	end := &statepb.EndSessions{}
+	for _, session := range sessions {
+		end.Hashes = append(end.Hashes, session.GetHash())
+	}
+	return s.proposeOwn(ctx, &statepb.Operation{Operation: &statepb.Operation_EndSessions{EndSessions: end}})
 }

@@ -51,38 +51,46 @@ func (s *Service) registerSpaces(to *endpoint.Operations) {
 		"Create or replace a space: a group of links with its own members",
 	)
 	put.Description = "A link belongs to the space in its `space` field. Members are users with a role in the space, which you can give them with PATCH /v1/users/{id}."
-	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/spaces", s.putSpace, get))
+	endpoint.Register(to, put, endpoint.PutOne(s.Core, "PUT /v1/spaces", putSpace, get))
 	remove := endpoint.Operation(
 		"delete-space", "DELETE /v1/spaces/{name}", "spaces",
 		"Delete a space",
 	)
 	remove.Description = "Its links are kept, but are no longer shared. Its name cannot be used again."
 	remove.DefaultStatus = http.StatusNoContent
-	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/spaces", func(name string, expected *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{Operation: &statepb.Operation_DeleteSpace{DeleteSpace: &statepb.DeleteSpace{Name: name, Expected: expected}}}
-	}))
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/spaces", deleteSpace))
 }
 
-func showSpace(view *catalog.View, s *state.Space) (spaceBody, error) {
-	return spaceBody{s.GetName(), s.GetTitle(), endpoint.ChangedOf(view.Actors, s, s.Revision)}, nil
+func showSpace(view *catalog.View, space *state.Space) (spaceBody, error) {
+	changed := endpoint.ChangedOf(view.Actors, space, space.Revision)
+	return spaceBody{Name: space.GetName(), Title: space.GetTitle(), Changed: changed}, nil
 }
 
 func (s *Service) listSpaces(ctx context.Context, in *endpoint.ObjectPage) (*listSpacesOutput, error) {
 	grant := endpoint.CallerOf(ctx).Grant()
-	return endpoint.ListPage(s.Core, func(r raftstore.Reader, after string, limit int) ([]state.Space, error) {
-		return state.SpacesFrom(r, after, limit, func(name string) bool { return grant.SeesSpace(name) })
-	}, showSpace, func(out *listSpacesOutput) (*[]spaceBody, *string) { return &out.Body.Spaces, &out.Body.NextCursor })(ctx, in)
+	page := func(r raftstore.Reader, after string, limit int) ([]state.Space, error) {
+		return state.SpacesFrom(r, after, limit, grant.SeesSpace)
+	}
+	fields := func(out *listSpacesOutput) (*[]spaceBody, *string) { return &out.Body.Spaces, &out.Body.NextCursor }
+	return endpoint.ListPage(s.Core, page, showSpace, fields)(ctx, in)
 }
 
-func (s *Service) putSpace(ctx context.Context, in *endpoint.PutInput[putSpaceInputBody], expected *feedpb.Revision) (*statepb.Operation, error) {
+func putSpace(
+	ctx context.Context, in *endpoint.PutInput[putSpaceInputBody], expected *feedpb.Revision,
+) (*statepb.Operation, error) {
 	if !endpoint.CallerOf(ctx).Grant().Manages("", in.Name) {
-		return nil, endpoint.Problem(http.StatusForbidden, "only owners with access to everything can create spaces; you can change the spaces that you own")
+		return nil, endpoint.Problem(http.StatusForbidden,
+			"only owners with access to everything can create spaces; you can change the spaces that you own")
 	}
-	title, wrong := link.CleanText("title", in.Body.Title, link.MaxTitle)
-	if wrong != nil {
-		return nil, wrong
+	title, problem := link.CleanText("title", in.Body.Title, link.MaxTitle)
+	if problem != nil {
+		return nil, problem
 	}
-	return &statepb.Operation{Operation: &statepb.Operation_PutSpace{PutSpace: &statepb.PutSpace{
-		Space: &statepb.Space{Name: in.Name, Title: title}, Expected: expected,
-	}}}, nil
+	put := &statepb.PutSpace{Space: &statepb.Space{Name: in.Name, Title: title}, Expected: expected}
+	return &statepb.Operation{Operation: &statepb.Operation_PutSpace{PutSpace: put}}, nil
+}
+
+func deleteSpace(name string, expected *feedpb.Revision) *statepb.Operation {
+	remove := &statepb.DeleteSpace{Name: name, Expected: expected}
+	return &statepb.Operation{Operation: &statepb.Operation_DeleteSpace{DeleteSpace: remove}}
 }

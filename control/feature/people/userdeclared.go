@@ -4,6 +4,10 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"time"
+
+	"suodi/control/feature/people/account"
+	"suodi/raftstore"
 
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
@@ -30,28 +34,38 @@ type putUserInput struct {
 func (s *Service) putUser(ctx context.Context, in *putUserInput) (*endpoint.Output[userBody], error) {
 	address, err := people.Address(in.ID)
 	if err != nil || address == "" {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "specify the user by e-mail address, such as anna@example.com")
-	}
-	patch := UserPatch{Name: &in.Body.Name, Address: &address, Language: &in.Body.Language, TimeZone: &in.Body.TimeZone, Roles: &in.Body.Roles}
-	if in.Body.Name == "" {
-		name, _, _ := strings.Cut(address, "@")
-		patch.Name = &name
-	}
-	find := func() (*state.User, error) {
-		u, err := s.lookUpUser(ctx, address)
-		if u == nil {
-			u = &state.User{User: &statepb.User{Id: newUserID()}}
-		}
-		return u, err
+		return nil, endpoint.Problem(http.StatusUnprocessableEntity,
+			"specify the user by e-mail address, such as anna@example.com")
 	}
 	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
-	return s.changeUser(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/users", address, in.IfMatch, string(in.RawBody)), find, expected, func(u *statepb.User) error {
-		if in.Body.Name == "" && u.GetName() != "" {
-			patch.Name = nil
+	findOrMake := func(r raftstore.Reader) (*state.User, error) {
+		user, err := account.Find(r, address, time.Now())
+		if user == nil {
+			user = &state.User{User: &statepb.User{Id: account.NewID()}}
 		}
-		return s.patchUser(ctx, u, &patch)
+		return user, err
+	}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PUT /v1/users", address, in.IfMatch, string(in.RawBody))
+	return s.changeUser(ctx, request, userChange{
+		find:     findOrMake,
+		expected: expected,
+		apply:    func(user *statepb.User) error { return s.patchUser(ctx, user, in.Body.patch(user, address)) },
 	})
+}
+
+// patch returns what the declaration changes about a user with an address. Without a name, they keep the one they have.
+func (d *DeclaredUser) patch(user *statepb.User, address string) *UserPatch {
+	patch := &UserPatch{Address: &address, Language: &d.Language, TimeZone: &d.TimeZone, Roles: &d.Roles}
+	switch {
+	case d.Name != "":
+		patch.Name = &d.Name
+	case user.GetName() == "":
+		name, _, _ := strings.Cut(address, "@")
+		patch.Name = &name
+	}
+	return patch
 }
