@@ -100,6 +100,9 @@ linters:
       # The text of a message or of a field's description stays in one piece, so that it can be searched for.
       - linters: [lll]
         source: '^[^"]*("[^"]*"[^"]*)*"[^"]{40,}"'
+      # A field's tag cannot be broken.
+      - linters: [lll]
+        source: '`[a-z]+:".*"`$'
 formatters:
   enable: [gofumpt, gci]
   settings:

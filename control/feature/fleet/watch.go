@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"time"
 
-	"suodi/control/lib/repeat"
-
 	"github.com/danielgtaylor/huma/v2/sse"
+
+	"suodi/control/lib/repeat"
 )
 
 const (

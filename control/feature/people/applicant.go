@@ -5,9 +5,8 @@ import (
 	"net/http"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
 	"suodi/control/state/catalog"

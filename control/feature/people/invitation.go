@@ -9,11 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/auth"
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"

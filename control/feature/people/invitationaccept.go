@@ -6,10 +6,9 @@ import (
 	"net/http"
 	"slices"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state"

@@ -10,10 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/lib/dial"
 	"suodi/control/lib/mail"
 	"suodi/control/protocol/link"

@@ -8,10 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
@@ -124,7 +123,8 @@ func passkeyID(passkey *statepb.Passkey) string {
 }
 
 func showPasskey(passkey *statepb.Passkey) passkeyBody {
-	return passkeyBody{ID: passkeyID(passkey), Name: passkey.GetName(), CreatedAt: endpoint.Time(passkey.GetCreatedAt())}
+	createdAt := endpoint.Time(passkey.GetCreatedAt())
+	return passkeyBody{ID: passkeyID(passkey), Name: passkey.GetName(), CreatedAt: createdAt}
 }
 
 func (s *Service) listPasskeys(ctx context.Context, _ *struct{}) (*listPasskeysOutput, error) {

@@ -6,14 +6,13 @@ import (
 	"net/netip"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/access/auth"
 	"suodi/control/access/people"
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/lib/repeat"
 	"suodi/control/state"
 	"suodi/control/state/statepb"

@@ -5,10 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"

@@ -6,10 +6,9 @@ import (
 	"net/http"
 	"net/url"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state"

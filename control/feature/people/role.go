@@ -3,10 +3,9 @@ package people
 import (
 	"fmt"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/catalog"

@@ -8,9 +8,8 @@ import (
 	"net/netip"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/lib/qr"
 	"suodi/control/state"
 	"suodi/control/state/statepb"

@@ -6,10 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )

@@ -8,13 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/access/auth"
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

@@ -10,14 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
 	"suodi/control/access/people"
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/state"
 	"suodi/raftstore"
 )

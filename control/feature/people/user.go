@@ -9,13 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/access/auth"
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"

@@ -7,11 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"suodi/control/feature/people/account"
-
 	"suodi/control/access/auth"
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"

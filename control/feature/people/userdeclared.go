@@ -6,13 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/feature/people/account"
-	"suodi/raftstore"
-
 	"suodi/control/access/people"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/people/account"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
+	"suodi/raftstore"
 )
 
 // DeclaredUser are the fields of a user that is declared.

@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"net/http"
 
-	"suodi/control/feature/webhooks/eventlog"
-
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/cluster"
+	"suodi/control/feature/webhooks/eventlog"
 	"suodi/control/feature/webhooks/webhook"
 	"suodi/control/state"
 	"suodi/raftstore"

@@ -24,9 +24,10 @@ const (
 	google  = "https://accounts.google.com"
 )
 
-func read[T any](t *testing.T, cluster *statetest.Cluster, find func(raftstore.Reader) (T, error)) (found T, err error) {
+func read[T any](t *testing.T, cluster *statetest.Cluster, find func(raftstore.Reader) (T, error)) (T, error) {
 	t.Helper()
-	err = cluster.ReadLatest(t.Context(), func(r raftstore.Reader) error {
+	var found T
+	err := cluster.ReadLatest(t.Context(), func(r raftstore.Reader) (err error) {
 		found, err = find(r)
 		return err
 	})
@@ -85,6 +86,7 @@ func TestArrival(t *testing.T) {
 	t.Parallel()
 	byGroup := provider(company, "readers", "viewer", "writers", "editor")
 	anna := func(groups ...string) *signin.Person { return &signin.Person{Subject: "anna", Groups: groups} }
+	otherAnna := &signin.Person{Subject: "2", Name: "Anna", Groups: []string{"readers"}}
 	namesake := func(isVerified bool) *signin.Person {
 		return &signin.Person{Subject: "other", Address: "anna@example.com", Verified: &isVerified}
 	}
@@ -94,7 +96,7 @@ func TestArrival(t *testing.T) {
 		want    string
 	}{
 		{"nothing has changed", account.Arrival{Provider: byGroup, Person: anna("writers")}, "Anna editor"},
-		{"the widest role counts", account.Arrival{Provider: byGroup, Person: anna("readers", "writers")}, "Anna editor"},
+		{"the widest role", account.Arrival{Provider: byGroup, Person: anna("readers", "writers")}, "Anna editor"},
 		{"another group", account.Arrival{Provider: byGroup, Person: anna("readers")}, "Anna viewer stored"},
 		{"no group any more", account.Arrival{Provider: byGroup, Person: anna()}, "Anna stored signed out"},
 		{"the last owner", account.Arrival{Provider: byGroup, Person: anna(), IsLastOwner: true}, "Anna editor"},
@@ -105,7 +107,7 @@ func TestArrival(t *testing.T) {
 		},
 		{
 			"somebody new with a name that is taken",
-			account.Arrival{Provider: byGroup, Person: &signin.Person{Subject: "2", Name: "Anna", Groups: []string{"readers"}}},
+			account.Arrival{Provider: byGroup, Person: otherAnna},
 			"Anna 2 viewer stored",
 		},
 		{
