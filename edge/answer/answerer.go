@@ -76,7 +76,7 @@ func (a *Answerer) answerOnce(request *Request, response *Response, past *histor
 		v.trace = a.startTrace(v.headers.explain)
 	}
 	v.recall(past)
-	v.takeSteps(0)
+	v.takeSteps()
 	if v.awaits() {
 		v.remember(past)
 	}
@@ -107,7 +107,7 @@ func (a *Answerer) AnswerAtOnce(request *Request, response *Response) (answered 
 		return false
 	}
 	if v.outcome == outcomeNone && v.checkRate() == proceed {
-		v.takeSteps(stepsToLink)
+		v.takeStepsAfterLink()
 	}
 	return true
 }

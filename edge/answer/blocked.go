@@ -1,7 +1,7 @@
 package answer
 
 import (
-	"bytes"
+	"strings"
 
 	"suodi/control/protocol/safety"
 	"suodi/edge/page"
@@ -41,17 +41,19 @@ func (v *visit) blockedBy(url []byte) *safety.Rule {
 // one of our domains, but an edge also answers to other names and addresses, which are unknown when a link is created.
 // Another path or scheme of the same host may belong to another server.
 func (v *visit) isItself(url []byte) bool {
-	scheme, rest := cutAt(url, ':')
-	rest, hasHost := bytes.CutPrefix(rest, []byte("://"))
-	rest, sameHost := bytes.CutPrefix(rest, v.request.Host)
-	if !hasHost || !sameHost {
+	scheme := "http://"
+	if v.seemsEncrypted() { // a proxy in front may have decrypted it
+		scheme = "https://"
+	}
+	rest, sameScheme := strings.CutPrefix(borrow(url), scheme)
+	if !sameScheme {
 		return false
 	}
-	ownScheme := "http"
-	if v.seemsEncrypted() { // a proxy in front may have decrypted it
-		ownScheme = "https"
+	rest, sameHost := strings.CutPrefix(rest, borrow(v.request.Host))
+	if !sameHost {
+		return false
 	}
-	rest, _ = cutAt(rest, '#')
-	path, _ := cutAt(rest, '?')
-	return string(scheme) == ownScheme && bytes.Equal(path, v.request.path())
+	rest, _, _ = strings.Cut(rest, "#")
+	path, _, _ := strings.Cut(rest, "?")
+	return path == string(v.request.path())
 }

@@ -90,6 +90,9 @@ func (v *visit) opensManyLinks(c *click.Click) bool {
 // clickQuery returns the visitor's query, preceded by the group that the visitor was shown if both fit: a query that
 // long has a source of its own. Visits to a live code's page do not come from a group.
 func (v *visit) clickQuery() []byte {
+	if len(v.headers.cookies) == 0 {
+		return v.query
+	}
 	shown := v.headers.cookie(shownCookie)
 	if len(shown) == 0 || bytes.ContainsAny(shown, "&=") || v.outcome == outcomeLiveCode {
 		return v.query

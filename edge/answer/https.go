@@ -26,7 +26,8 @@ func (v *visit) isUnencrypted() bool {
 
 // proxySays reports whether X-Forwarded-Proto names a scheme.
 func (v *visit) proxySays(scheme string) bool {
-	return strings.EqualFold(borrow(v.headers.forwardedProto), scheme)
+	said := borrow(v.headers.forwardedProto)
+	return said != "" && strings.EqualFold(said, scheme)
 }
 
 // needsHTTPS reports whether a visit came over HTTP although the cluster manages a certificate for its host. Requests

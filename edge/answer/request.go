@@ -97,6 +97,7 @@ func normalizeHost(room, header []byte) (host []byte, valid bool) {
 	end := len(header)
 	for i, c := range header {
 		switch {
+		case 'a' <= c && c <= 'z': // most are
 		case 'A' <= c && c <= 'Z':
 			c += 'a' - 'A'
 		case c == ' ', isControl(c), notInHost[c]:

@@ -1,6 +1,9 @@
 package answer
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // flow says how a visit goes on after a step.
 type flow bool
@@ -39,40 +42,54 @@ var steps = [...]step{
 	{name: "redirect", take: (*visit).redirect},                // status.go
 }
 
-// stepsToLink is how many steps there are until the link is found.
-const stepsToLink = 3
+// The steps are cut where the link is found: from then on it is known whether the slow ones are taken.
+var (
+	stepsToLink   = steps[:3]
+	slowAfterLink = steps[3:]
+	fastAfterLink = slices.DeleteFunc(slices.Clone(slowAfterLink), func(s step) bool { return s.slow })
+)
 
-// takeSteps takes the steps from an index on, until one stops the visit.
-func (v *visit) takeSteps(from int) {
-	if v.trace != nil {
-		v.traceSteps(from)
-		return
+// takeSteps takes the steps until one stops the visit.
+func (v *visit) takeSteps() {
+	if v.take(stepsToLink) == proceed {
+		v.takeStepsAfterLink()
 	}
-	for i := from; i < len(steps); i++ {
-		step := &steps[i]
-		if step.slow && !v.slowPath {
-			continue
-		}
-		if step.take(v) == stop {
-			break
-		}
+}
+
+// takeStepsAfterLink takes the steps of a visit whose link has been found.
+func (v *visit) takeStepsAfterLink() {
+	if v.slowPath {
+		v.take(slowAfterLink)
+	} else {
+		v.take(fastAfterLink)
 	}
 	reachedFilters := v.slot.Visit.Facts != 0
-	if reachedFilters && !v.awaits() {
+	if reachedFilters && v.trace == nil && !v.awaits() {
 		v.answerer.samples.take(v)
 	}
 }
 
-// traceSteps is takeSteps for a visit that is explained: it records how long each step took.
-func (v *visit) traceSteps(from int) {
-	for _, step := range steps[from:] {
-		if step.slow && !v.slowPath {
-			continue
-		}
-		if v.traceStep(step) == stop {
-			return
+// take takes some steps until one stops the visit.
+func (v *visit) take(some []step) flow {
+	if v.trace != nil {
+		return v.takeTraced(some)
+	}
+	for i := range some {
+		if some[i].take(v) == stop {
+			return stop
 		}
 	}
+	return proceed
+}
+
+// takeTraced is take for a visit that is explained: it records how long each step took.
+func (v *visit) takeTraced(some []step) flow {
+	for _, step := range some {
+		if v.traceStep(step) == stop {
+			return stop
+		}
+	}
+	return proceed
 }
 
 func (v *visit) traceStep(s step) flow {
