@@ -74,6 +74,9 @@ linters:
           control/feature/campaigns/evaluator|\
           control/feature/campaigns/schedule|\
           control/feature/campaigns|\
+          control/feature/customers/orderfile|\
+          control/feature/customers/orders|\
+          control/feature/customers|\
           control/feature/partners/commission|\
           control/feature/partners|\
           control/feature/stats/question|\

@@ -22,7 +22,7 @@ func (a *API) Run(ctx context.Context) {
 	tasks.Go(func() { s.Search.Run(ctx, s.Backend.ReadLocal, s.Logger) })
 	tasks.Go(func() { s.people.SendLetters(ctx) })
 	tasks.Go(func() { s.campaigns.KeepAnnouncing(ctx) })
-	tasks.Go(func() { s.customers.ReadAudiences(ctx) })
+	tasks.Go(func() { s.customers.KeepSorting(ctx) })
 	tasks.Go(func() { s.partners.KeepLedgers(ctx) })
 	tasks.Go(func() { s.keepEndingRevoked(ctx) })
 	tasks.Go(func() { s.keepStoringUses(ctx, a.noteEvery) })

@@ -1,3 +1,3 @@
-// Package customers is the API of orders and of the customers who place them. Below it, audience sorts customers into
-// tiers.
+// Package customers is the API of orders and of the customers who place them. Below it, orders checks what shops
+// report, orderfile reads their files, and audience sorts customers into tiers.
 package customers
