@@ -77,6 +77,8 @@ linters:
           control/feature/customers/orderfile|\
           control/feature/customers/orders|\
           control/feature/customers|\
+          control/feature/kits/kituse|\
+          control/feature/kits|\
           control/feature/partners/commission|\
           control/feature/partners|\
           control/feature/stats/question|\

@@ -22,4 +22,7 @@ func New(core *endpoint.Core, links *links.Service, campaigns *campaigns.Service
 // Register adds the feature's operations to the API.
 func (s *Service) Register(to *endpoint.Operations) {
 	s.registerKits(to)
+	s.registerExport(to)
+	s.registerUses(to)
+	s.registerUndo(to)
 }
