@@ -83,6 +83,9 @@ linters:
           control/feature/partners|\
           control/feature/stats/question|\
           control/feature/stats|\
+          control/feature/filters|\
+          control/feature/filters/namedlist|\
+          control/feature/filters/staging|\
           control/feature/fleet|\
           control/feature/people|\
           control/feature/people/account|\

@@ -86,6 +86,9 @@ var secretNames = regexp.MustCompile(`(?i)password|secret|token|key|params`)
 // client sent, it is shown whole.
 type Finding struct{ Found any }
 
+// MarshalJSON implements json.Marshaler, for answers that are not problems.
+func (f Finding) MarshalJSON() ([]byte, error) { return json.Marshal(f.Found) }
+
 // shownValue returns as much of a refused value as an error may repeat, because clients log errors: no
 // secret, no object or list, which could contain one, and no body that could not be read.
 func shownValue(op *huma.Operation, location string, value any) any {

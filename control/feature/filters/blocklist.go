@@ -1,6 +1,7 @@
 package filters
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -38,15 +39,29 @@ type BlocklistBody struct {
 	endpoint.Changed
 }
 
-func showBlocklist(view *catalog.View, l *state.Blocklist) (BlocklistBody, error) {
-	body := BlocklistBody{
-		Name: l.GetName(), Action: "refuse", Reason: l.GetReason(), Source: l.GetSource(), Hosts: l.GetHosts(), URLs: l.GetUrls(), Digest: l.Digest,
-		Changed: endpoint.ChangedOf(view.Actors, l, l.Revision),
+func showBlocklist(view *catalog.View, stored *state.Blocklist) (BlocklistBody, error) {
+	return BlocklistBody{
+		Name:    stored.GetName(),
+		Action:  actionOf(stored.GetBan()),
+		Reason:  stored.GetReason(),
+		Source:  stored.GetSource(),
+		Hosts:   stored.GetHosts(),
+		URLs:    stored.GetUrls(),
+		Digest:  stored.Digest,
+		Changed: endpoint.ChangedOf(view.Actors, stored, stored.Revision),
+	}, nil
+}
+
+// showUnsaved returns a block list as a dry run would have stored it.
+func showUnsaved(settings *statepb.Blocklist) (BlocklistBody, error) {
+	return showBlocklist(&catalog.View{}, &state.Blocklist{Blocklist: settings})
+}
+
+func actionOf(bans bool) string {
+	if bans {
+		return blocklist.Banned
 	}
-	if l.GetBan() {
-		body.Action = "ban"
-	}
-	return body, nil
+	return blocklist.Refused
 }
 
 type listBlocklistsOutput struct {
@@ -98,8 +113,8 @@ func (s *Service) registerBlocklists(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"list-blocklists", "GET /v1/blocklists", "blocklists",
 		"List the block lists",
-	),
-		endpoint.ListAll(s.Core, state.Blocklists, showBlocklist, func(out *listBlocklistsOutput) *[]BlocklistBody { return &out.Body.Lists }))
+	), endpoint.ListAll(s.Core, state.Blocklists, showBlocklist,
+		func(out *listBlocklistsOutput) *[]BlocklistBody { return &out.Body.Lists }))
 	endpoint.Register(to, endpoint.Operation(
 		"get-blocklist", "GET /v1/blocklists/{name}", "blocklists",
 		"Show a block list",
@@ -116,9 +131,7 @@ func (s *Service) registerBlocklists(to *endpoint.Operations) {
 		"Delete a block list",
 	)
 	remove.DefaultStatus = http.StatusNoContent
-	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/blocklists", func(name string, expected *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{Operation: &statepb.Operation_DeleteBlocklist{DeleteBlocklist: &statepb.DeleteBlocklist{Name: name, Expected: expected}}}
-	}))
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/blocklists", deleteBlocklist))
 	endpoint.Register(to, endpoint.Operation(
 		"check-blocked", "GET /v1/blocked", "blocklists",
 		"Find the block list that contains a URL",
@@ -129,55 +142,80 @@ func (s *Service) getBlocklist(ctx context.Context, in *endpoint.NamePath) (*end
 	return endpoint.GetOne(s.Core, "block list", state.GetWholeBlocklist, showBlocklist)(ctx, in)
 }
 
+func deleteBlocklist(name string, expected *feedpb.Revision) *statepb.Operation {
+	remove := &statepb.DeleteBlocklist{Name: name, Expected: expected}
+	return &statepb.Operation{Operation: &statepb.Operation_DeleteBlocklist{DeleteBlocklist: remove}}
+}
+
+// cleanText cleans the text of a field in its place.
+func cleanText(field string, text *string) error {
+	clean, problem := link.CleanText(field, *text, link.MaxTitle)
+	if problem != nil {
+		return problem
+	}
+	*text = clean
+	return nil
+}
+
+// entries returns what is in the request's body.
+func (in *putBlocklistInput) entries() (*safety.List, skippedLines, error) {
+	text, err := transfer.DecodeText(in.RawBody)
+	if err != nil {
+		return nil, skippedLines{}, err
+	}
+	entries, first, more, err := safety.ParseText(string(text))
+	if err != nil {
+		return nil, skippedLines{}, endpoint.Problem(http.StatusUnprocessableEntity, "the list has "+err.Error())
+	}
+	skipped := skippedLines{first: first, more: more}
+	if len(first) == 0 || in.SkipBad {
+		return entries, skipped, nil
+	}
+	problem := endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf(
+		"the list has invalid lines (%d), such as %s; correct them, or skip them with ?skip_bad=true",
+		skipped.count(), first[0]))
+	for _, line := range first {
+		location := fmt.Sprintf("body[%d]", line.Line)
+		detail := &huma.ErrorDetail{Location: location, Message: line.Reason, Value: line.Text}
+		problem.Errors = append(problem.Errors, detail)
+	}
+	return nil, skipped, problem
+}
+
 func (s *Service) putBlocklist(ctx context.Context, in *putBlocklistInput) (*putBlocklistOutput, error) {
 	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
-	texts := map[string]*string{"reason": &in.Reason, "source": &in.Source}
-	for field, text := range texts {
-		var wrong *link.FieldError
-		if *text, wrong = link.CleanText(field, *text, link.MaxTitle); wrong != nil {
-			return nil, wrong
-		}
+	if err := cmp.Or(cleanText("reason", &in.Reason), cleanText("source", &in.Source)); err != nil {
+		return nil, err
 	}
-	text, err := transfer.DecodeText(in.RawBody)
+	entries, skipped, err := in.entries()
 	if err != nil {
 		return nil, err
 	}
-	list, bad, more, err := safety.ParseText(string(text))
-	if err != nil {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the list has "+err.Error())
-	}
-	if len(bad) > 0 && !in.SkipBad {
-		refused := endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf("the list has invalid lines (%d), such as %s; correct them, or skip them with ?skip_bad=true", len(bad)+more, bad[0]))
-		for _, line := range bad {
-			refused.Errors = append(refused.Errors, &huma.ErrorDetail{Location: fmt.Sprintf("body[%d]", line.Line), Message: line.Reason, Value: line.Text})
-		}
-		return nil, refused
-	}
-	put := &statepb.PutBlocklist{
-		List: &statepb.Blocklist{Name: in.Name, Ban: in.Action == "ban", Reason: in.Reason, Source: in.Source}, Expected: expected,
+	settings := &statepb.Blocklist{
+		Name: in.Name, Ban: in.Action == blocklist.Banned, Reason: in.Reason, Source: in.Source,
 	}
 	out := &putBlocklistOutput{Status: http.StatusOK}
-	out.Body.Skipped, out.Body.Bad = len(bad)+more, []string{}
-	for _, line := range bad {
-		out.Body.Bad = append(out.Body.Bad, line.Error())
-	}
+	out.Body.Skipped = skipped.count()
+	out.Body.Bad = skipped.show()
 	if in.DryRun {
-		err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-			out.Body.Effect, err = s.effectOf(ctx, r, &state.BlocklistChange{List: put.GetList(), Parts: list.Parts(), Whole: true})
-			return err
+		change := &state.BlocklistChange{List: settings, Parts: entries.Parts(), Whole: true}
+		out.Body.Effect, err = endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*blocklist.BlockEffect, error) {
+			return s.effectOf(ctx, r, change)
 		})
 		if err != nil {
 			return nil, err
 		}
-		put.List.Hosts, put.List.Urls = list.Count()
-		out.Body.BlocklistBody, err = showBlocklist(&catalog.View{}, &state.Blocklist{Blocklist: put.GetList()})
+		settings.Hosts, settings.Urls = entries.Count()
+		out.Body.BlocklistBody, err = showUnsaved(settings)
 		return out, err
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/blocklists", in.Name, in.IfMatch, in.Action, in.Reason, in.Source, fmt.Sprint(in.SkipBad), string(in.RawBody))
-	revision, err := s.replaceBlocklist(ctx, r, put, list)
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/blocklists",
+		in.Name, in.IfMatch, in.Action, in.Reason, in.Source, fmt.Sprint(in.SkipBad), string(in.RawBody))
+	put := &statepb.PutBlocklist{List: settings, Expected: expected}
+	revision, err := s.replaceBlocklist(ctx, request, put, entries)
 	if err != nil {
 		return nil, err
 	}
@@ -185,35 +223,40 @@ func (s *Service) putBlocklist(ctx context.Context, in *putBlocklistInput) (*put
 	if err != nil {
 		return nil, err
 	}
-	w := s.Finish(ctx, r, revision)
-	out.Status, out.ETag, out.Behind, out.Body.BlocklistBody = w.Status, shown.ETag, w.Behind, shown.Body
+	result := s.Finish(ctx, request, revision)
+	out.Status = result.Status
+	out.Behind = result.Behind
+	out.ETag = shown.ETag
+	out.Body.BlocklistBody = shown.Body
 	return out, nil
 }
 
 // replaceBlocklist replaces a list, unless the request is a retry of one that has.
-func (s *Service) replaceBlocklist(ctx context.Context, r *endpoint.Request, put *statepb.PutBlocklist, list *safety.List) (revision link.Revision, err error) {
-	id := r.Idempotency(ctx, 0)
-	cached, err := s.CachedResult(ctx, r, id)
+func (s *Service) replaceBlocklist(
+	ctx context.Context, request *endpoint.Request, put *statepb.PutBlocklist, entries *safety.List,
+) (link.Revision, error) {
+	idempotency := request.Idempotency(ctx, 0)
+	cached, err := s.CachedResult(ctx, request, idempotency)
 	if err != nil {
-		return revision, err
+		return link.Revision{}, err
 	}
 	if cached == nil {
-		return blocklist.Replace(ctx, s.Backend, blocklist.Replacement{Put: put, Entries: list, Actor: endpoint.Actor(ctx), Owner: r.Owner, Idempotency: id})
+		return blocklist.Replace(ctx, s.Backend, blocklist.Replacement{
+			Put: put, Entries: entries, Actor: endpoint.Actor(ctx), Owner: request.Owner, Idempotency: idempotency,
+		})
 	}
-	for _, out := range cached.GetOutcomes() {
-		if err := state.Refused(out); err != nil {
-			return revision, err
+	for _, outcome := range cached.GetOutcomes() {
+		if err := state.Refused(outcome); err != nil {
+			return link.Revision{}, err
 		}
 	}
-	return feed.ToRevision(lastRevision(cached)), nil
+	return lastRevision(cached), nil
 }
 
-// lastRevision returns the revision of the last change of a command.
-func lastRevision(result *statepb.Result) *feedpb.Revision {
-	if n := len(result.GetOutcomes()); n > 0 {
-		return result.GetOutcomes()[n-1].GetRevision()
-	}
-	return nil
+// lastRevision returns the revision of the last change in a cached result, which is never without outcomes.
+func lastRevision(cached *statepb.Result) link.Revision {
+	outcomes := cached.GetOutcomes()
+	return feed.ToRevision(outcomes[len(outcomes)-1].GetRevision())
 }
 
 func (s *Service) checkBlocked(ctx context.Context, in *checkBlockedInput) (*checkBlockedOutput, error) {
@@ -233,13 +276,13 @@ func (s *Service) checkBlocked(ctx context.Context, in *checkBlockedInput) (*che
 		if rule == nil {
 			return nil
 		}
-		out.Body.Blocked, out.Body.List, out.Body.Entry, out.Body.Action = true, rule.List, destination.URL[from:to], "refuse"
-		if rule.Ban {
-			out.Body.Action = "ban"
-		}
+		out.Body.Blocked = true
+		out.Body.List = rule.List
+		out.Body.Entry = destination.URL[from:to]
+		out.Body.Action = actionOf(rule.Ban)
 		out.Body.Reason = rule.Reason
 		entry := []byte(out.Body.Entry)
-		if from == 0 { // the whole URL matches, which lists contain as a hash
+		if from == 0 { // The whole URL matches, which lists contain as a hash.
 			hash := sha256.Sum256(entry)
 			entry = hash[:]
 		}

@@ -1,6 +1,7 @@
 package filters
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -9,7 +10,6 @@ import (
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
 	"suodi/control/protocol/feed"
-	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
@@ -56,7 +56,7 @@ func (s *Service) registerBlocklistEdits(to *endpoint.Operations) {
 
 // editBlocklist changes some entries of a list, and its settings.
 func (s *Service) editBlocklist(ctx context.Context, in *patchBlocklistInput) (*patchBlocklistOutput, error) {
-	want, err := endpoint.IfMatch(in.IfMatch)
+	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
@@ -67,107 +67,116 @@ func (s *Service) editBlocklist(ctx context.Context, in *patchBlocklistInput) (*
 	if in.DryRun {
 		return s.tryBlocklist(ctx, in, edits)
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PATCH /v1/blocklists", in.Name, in.IfMatch, string(in.RawBody))
-	out, err := s.ProposeUpdate(ctx, r, want, func() ([]*statepb.Operation, error) {
-		var op *statepb.EditBlocklist
-		err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-			op, err = in.operation(r, edits)
-			return err
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PATCH /v1/blocklists", in.Name, in.IfMatch, string(in.RawBody))
+	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
+		edit, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*statepb.EditBlocklist, error) {
+			return in.edit(r, edits)
 		})
 		if err != nil {
 			return nil, err
 		}
-		op.Notes, op.Reason = notes, in.Body.AddReason.Value
-		if want != nil {
-			op.Expected = want
-		}
-		return []*statepb.Operation{{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: op}}}, nil
+		edit.Notes = notes
+		edit.Reason = in.Body.AddReason.Value
+		edit.Expected = cmp.Or(expected, edit.Expected)
+		return []*statepb.Operation{editOperation(edit)}, nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := state.Refused(out); err != nil {
+	if err := state.Refused(outcome); err != nil {
 		return nil, err
 	}
 	shown, err := s.getBlocklist(ctx, &in.NamePath)
 	if err != nil {
 		return nil, err
 	}
-	w := s.Finish(ctx, r, feed.ToRevision(out.GetRevision()))
-	w.ETag = shown.ETag
-	return endpoint.Answer(w, editedBlocklist{BlocklistBody: shown.Body}), nil
+	result := s.Finish(ctx, request, feed.ToRevision(outcome.GetRevision()))
+	result.ETag = shown.ETag
+	return endpoint.Answer(result, editedBlocklist{BlocklistBody: shown.Body}), nil
+}
+
+func editOperation(edit *statepb.EditBlocklist) *statepb.Operation {
+	return &statepb.Operation{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: edit}}
 }
 
 // tryBlocklist returns the effect that an edit would have.
-func (s *Service) tryBlocklist(ctx context.Context, in *patchBlocklistInput, edits []*statepb.PartEdit) (*patchBlocklistOutput, error) {
+func (s *Service) tryBlocklist(
+	ctx context.Context, in *patchBlocklistInput, edits []*statepb.PartEdit,
+) (*patchBlocklistOutput, error) {
 	var body editedBlocklist
 	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		op, err := in.operation(r, edits)
+		edit, err := in.edit(r, edits)
 		if err != nil {
 			return err
 		}
-		change, _, err := state.EditedBlocklist(r, op)
+		change, _, err := state.EditedBlocklist(r, edit)
 		if err != nil {
 			return err
 		}
-		if body.BlocklistBody, err = showBlocklist(&catalog.View{}, &state.Blocklist{Blocklist: change.List}); err != nil {
+		body.BlocklistBody, err = showUnsaved(change.List)
+		if err != nil {
 			return err
 		}
 		body.Effect, err = s.effectOf(ctx, r, change)
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, body), nil
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, body), err
 }
 
-// operation returns the edit of the list's version in a view.
-func (in *patchBlocklistInput) operation(r raftstore.Reader, edits []*statepb.PartEdit) (*statepb.EditBlocklist, error) {
+// edit returns the change that a request makes to the list as it is in a view.
+func (in *patchBlocklistInput) edit(r raftstore.Reader, edits []*statepb.PartEdit) (*statepb.EditBlocklist, error) {
 	stored, err := state.GetBlocklist(r, in.Name)
 	if err != nil {
 		return nil, err
 	}
-	list, at := &statepb.Blocklist{Name: in.Name}, link.Revision{}
-	if stored != nil {
-		if file, fromFile := strings.CutPrefix(stored.GetSource(), blocklist.FileSource); fromFile {
-			return nil, endpoint.Problem(http.StatusConflict, fmt.Sprintf("the list %s is managed in the file %s; change it there, or use another list", in.Name, file))
-		}
-		list.Ban, list.Reason, list.Source, at = stored.GetBan(), stored.GetReason(), stored.GetSource(), stored.Revision
+	if stored == nil {
+		stored = &state.Blocklist{}
+	}
+	if file, isFromFile := strings.CutPrefix(stored.GetSource(), blocklist.FileSource); isFromFile {
+		return nil, endpoint.Problem(http.StatusConflict,
+			fmt.Sprintf("the list %s is managed in the file %s; change it there, or use another list", in.Name, file))
+	}
+	settings := &statepb.Blocklist{
+		Name: in.Name, Ban: stored.GetBan(), Reason: stored.GetReason(), Source: stored.GetSource(),
 	}
 	if in.Body.Action.Given {
-		list.Ban = in.Body.Action.Value == "ban"
+		settings.Ban = in.Body.Action.Value == blocklist.Banned
 	}
-	in.Body.Reason.Set(&list.Reason)
-	in.Body.Source.Set(&list.Source)
-	return &statepb.EditBlocklist{List: list, Expected: feed.FromRevision(at), Parts: edits}, nil
+	in.Body.Reason.Set(&settings.Reason)
+	in.Body.Source.Set(&settings.Source)
+	return &statepb.EditBlocklist{List: settings, Expected: feed.FromRevision(stored.Revision), Parts: edits}, nil
 }
 
-// parts checks the body and returns the changes of the list's parts, and the notes of
-// entries that are added.
-func (in *patchBlocklistInput) parts() (edits []*statepb.PartEdit, notes []*statepb.BlockNote, err error) {
-	if action := in.Body.Action; action.Given && action.Value != blocklist.Banned && action.Value != blocklist.Refused {
-		return nil, nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "action", action.Value, "must be refuse or ban")
+// parts checks the body and returns the changes of the list's parts, and the notes of entries that are added.
+func (in *patchBlocklistInput) parts() ([]*statepb.PartEdit, []*statepb.BlockNote, error) {
+	action := in.Body.Action
+	if action.Given && action.Value != blocklist.Banned && action.Value != blocklist.Refused {
+		return nil, nil, endpoint.InvalidField("action", action.Value, "must be refuse or ban")
 	}
-	for field, text := range map[string]*string{"reason": &in.Body.Reason.Value, "source": &in.Body.Source.Value, "add_reason": &in.Body.AddReason.Value} {
-		var wrong *link.FieldError
-		if *text, wrong = link.CleanText(field, *text, link.MaxTitle); wrong != nil {
-			return nil, nil, wrong
-		}
-	}
-	add, notes, err := blocklist.ParseEntries("add", in.Body.Add)
+	err := cmp.Or(
+		cleanText("reason", &in.Body.Reason.Value),
+		cleanText("source", &in.Body.Source.Value),
+		cleanText("add_reason", &in.Body.AddReason.Value),
+	)
 	if err != nil {
 		return nil, nil, err
 	}
-	remove, _, err := blocklist.ParseEntries("remove", in.Body.Remove)
+	added, notes, err := blocklist.ParseEntries("add", in.Body.Add)
 	if err != nil {
 		return nil, nil, err
 	}
-	return blocklist.Edits(add, remove), notes, nil
+	removed, _, err := blocklist.ParseEntries("remove", in.Body.Remove)
+	if err != nil {
+		return nil, nil, err
+	}
+	return blocklist.Edits(added, removed), notes, nil
 }
 
 // effectOf finds the links that a change of a block list would affect.
-func (s *Service) effectOf(ctx context.Context, r raftstore.Reader, change *state.BlocklistChange) (*blocklist.BlockEffect, error) {
+func (s *Service) effectOf(
+	ctx context.Context, r raftstore.Reader, change *state.BlocklistChange,
+) (*blocklist.BlockEffect, error) {
 	set, err := s.Catalog.Blocked(r)
 	if err != nil {
 		return nil, err

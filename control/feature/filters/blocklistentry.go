@@ -69,7 +69,10 @@ func (s *Service) listBlocklistEntries(ctx context.Context, in *listEntriesInput
 				return false
 			}
 			behind = note.GetEntry()
-			out.Body.Entries = append(out.Body.Entries, listedEntry{cmp.Or(note.GetText(), string(behind)), entryOf(note, list.GetReason())})
+			out.Body.Entries = append(out.Body.Entries, listedEntry{
+				Entry:        cmp.Or(note.GetText(), string(behind)),
+				BlockedEntry: entryOf(note, list.GetReason()),
+			})
 			return true
 		})
 	})

@@ -1,6 +1,7 @@
 package filters
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -41,112 +42,109 @@ func (s *Service) registerChain(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"get-chain", "GET /v1/chain", "filters",
 		"Show the filter chain",
-	),
-		func(ctx context.Context, _ *struct{}) (*chainOutput, error) {
-			body, err := s.readChain(ctx)
-			return endpoint.Answer(endpoint.Found(body.Revision), body), err
-		})
+	), s.getChain)
 	endpoint.Register(to, endpoint.Operation(
 		"put-chain", "PUT /v1/chain", "filters",
 		"Set which filters run, their order and their parameters",
 	), s.putChain)
 }
 
-func (s *Service) readChain(ctx context.Context) (body chainBody, err error) {
-	body.Filters, body.Params = []string{}, map[string]json.RawMessage{}
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		chain, filters, err := chainAndFilters(r)
-		for _, place := range chain.GetPlaces() {
-			body.Filters = append(body.Filters, place.GetFilter())
-			if params := filters[place.GetFilter()].ShowParams(place.GetParams()); params != nil {
-				body.Params[place.GetFilter()] = params
-			}
-		}
-		body.Revision = chain.Revision
-		return err
-	})
-	if err != nil {
-		return body, err
-	}
-	return body, nil
+func (s *Service) getChain(ctx context.Context, _ *struct{}) (*chainOutput, error) {
+	body, err := endpoint.Latest(ctx, s.Core, showChain)
+	return endpoint.Answer(endpoint.Found(body.Revision), body), err
 }
 
-func chainAndFilters(r raftstore.Reader) (chain state.Chain, filters map[string]catalog.Filter, err error) {
-	if chain, err = state.GetChain(r); err != nil {
+func showChain(r raftstore.Reader) (chainBody, error) {
+	chain, filters, err := chainAndFilters(r)
+	fields := ChainFields{Filters: []string{}, Params: map[string]json.RawMessage{}}
+	for _, place := range chain.GetPlaces() {
+		name := place.GetFilter()
+		fields.Filters = append(fields.Filters, name)
+		if params := filters[name].ShowParams(place.GetParams()); params != nil {
+			fields.Params[name] = params
+		}
+	}
+	return chainBody{ChainFields: fields, Revision: chain.Revision}, err
+}
+
+func chainAndFilters(r raftstore.Reader) (state.Chain, map[string]catalog.Filter, error) {
+	chain, err := state.GetChain(r)
+	if err != nil {
 		return chain, nil, err
 	}
-	filters, err = catalog.ReadFilters(r)
+	filters, err := catalog.ReadFilters(r)
 	return chain, filters, err
 }
 
 func (s *Service) putChain(ctx context.Context, in *putChainInput) (*chainOutput, error) {
-	want, err := endpoint.IfMatch(in.IfMatch)
+	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/chain", in.IfMatch, string(in.RawBody))
-	out, err := s.ProposeUpdate(ctx, r, want, func() ([]*statepb.Operation, error) {
-		places, revision, err := s.places(ctx, &in.Body)
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/chain", in.IfMatch, string(in.RawBody))
+	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
+		put, err := endpoint.Latest(ctx, s.Core, in.Body.change)
 		if err != nil {
 			return nil, err
 		}
-		put := &statepb.PutChain{Places: places, Expected: want}
-		if want == nil { // secrets that are kept were read at this revision
-			put.Expected = feed.FromRevision(revision)
-		}
+		put.Expected = cmp.Or(expected, put.Expected)
 		return []*statepb.Operation{{Operation: &statepb.Operation_PutChain{PutChain: put}}}, nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := state.Refused(out); err != nil {
+	if err := state.Refused(outcome); err != nil {
 		return nil, err
 	}
-	w := s.Finish(ctx, r, feed.ToRevision(out.GetRevision()))
-	body, err := s.readChain(ctx)
-	return endpoint.Answer(w, body), err
+	result := s.Finish(ctx, request, feed.ToRevision(outcome.GetRevision()))
+	body, err := endpoint.Latest(ctx, s.Core, showChain)
+	return endpoint.Answer(result, body), err
 }
 
-// places returns the chain's places, with params in the form that filters receive, and the
-// revision of the chain that they were made for.
-func (s *Service) places(ctx context.Context, fields *ChainFields) (places []*statepb.Place, revision link.Revision, err error) {
-	var problems link.Problems
-	for _, name := range slices.Sorted(maps.Keys(fields.Params)) {
-		if !slices.Contains(fields.Filters, name) {
-			problems = append(problems, &link.FieldError{Field: "params." + name, Reason: "is for a filter that is missing from the filters field", Hint: "add the filter there, or leave its parameters out"})
-		}
+// change returns the chain that the fields describe, with parameters in the form that filters receive. It expects the
+// chain's present revision, because the parameters and secrets that it keeps were read from that.
+func (f *ChainFields) change(r raftstore.Reader) (*statepb.PutChain, error) {
+	chain, filters, err := chainAndFilters(r)
+	if err != nil {
+		return nil, err
 	}
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		chain, filters, err := chainAndFilters(r)
-		if err != nil {
-			return err
-		}
-		revision = chain.Revision
-		for _, name := range fields.Filters {
-			place := &statepb.Place{Filter: name}
-			places = append(places, place)
-			f, ok := filters[name]
-			if !ok { // the state refuses it
-				continue
-			}
-			had := chain.Place(name)
-			if _, given := fields.Params[name]; !given && had != nil {
-				place.Params = had.GetParams()
-				continue
-			}
-			params, wrong := f.NormalizeParams("params."+name, fields.Params[name], had.GetParams())
-			if wrong != nil {
-				problems = append(problems, wrong)
+	problems := f.strayParams()
+	put := &statepb.PutChain{Expected: feed.FromRevision(chain.Revision)}
+	for _, name := range f.Filters {
+		place := &statepb.Place{Filter: name}
+		put.Places = append(put.Places, place)
+		filter, exists := filters[name]
+		given, isGiven := f.Params[name]
+		old := chain.Place(name)
+		switch {
+		case !exists: // The state refuses it.
+		case !isGiven && old != nil:
+			place.Params = old.GetParams()
+		default:
+			params, problem := filter.NormalizeParams("params."+name, given, old.GetParams())
+			if problem != nil {
+				problems = append(problems, problem)
 			}
 			place.Params = params
 		}
-		return nil
-	})
-	if err != nil {
-		return nil, revision, err
 	}
 	if len(problems) > 0 {
-		return nil, revision, problems
+		return nil, problems
 	}
-	return places, revision, nil
+	return put, nil
+}
+
+// strayParams returns a problem for the parameters of each filter that is not in the chain.
+func (f *ChainFields) strayParams() link.Problems {
+	var problems link.Problems
+	for _, name := range slices.Sorted(maps.Keys(f.Params)) {
+		if !slices.Contains(f.Filters, name) {
+			problems = append(problems, &link.FieldError{
+				Field:  "params." + name,
+				Reason: "is for a filter that is missing from the filters field",
+				Hint:   "add the filter there, or leave its parameters out",
+			})
+		}
+	}
+	return problems
 }

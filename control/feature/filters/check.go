@@ -3,21 +3,15 @@ package filters
 import (
 	"context"
 	"errors"
-	"net/http"
 	"net/netip"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/staging"
 	"suodi/control/feature/links"
-	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
-	"suodi/control/state"
-	"suodi/control/state/catalog"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
 	"suodi/wasm/rules"
@@ -76,131 +70,106 @@ func (s *Service) registerChecks(to *endpoint.Operations) {
 }
 
 func (s *Service) checkFilter(ctx context.Context, in *checkFilterInput) (*checkFilterOutput, error) {
+	source := []byte(in.Body.Source)
 	out := &checkFilterOutput{}
-	out.Body.Errors, out.Body.Warnings = []*huma.ErrorDetail{}, []*huma.ErrorDetail{}
+	out.Body.Errors = []*huma.ErrorDetail{}
+	out.Body.Warnings = []*huma.ErrorDetail{}
 	if in.Body.Format {
-		if formatted, err := rules.Format([]byte(in.Body.Source)); err == nil { // admit reports the mistakes
+		if formatted, err := rules.Format(source); err == nil { // Otherwise admitting it finds the mistakes.
 			out.Body.Formatted = string(formatted)
 		}
 	}
-	p, err := s.admit(ctx, &pushFilterInput{FilterPath: in.FilterPath, ContentType: "application/yaml", RawBody: []byte(in.Body.Source)})
-	var wrong *huma.ErrorModel
-	switch {
-	case errors.As(err, &wrong) && wrong.Status == http.StatusUnprocessableEntity:
-		if len(wrong.Errors) == 0 {
-			wrong.Errors = []*huma.ErrorDetail{{Location: "body:1:1", Message: wrong.Detail}}
+	candidate, err := s.stage.AdmitRules(ctx, in.Name, source)
+	if refusal, ok := errors.AsType[*staging.Refusal](err); ok && refusal.Kind == staging.Invalid {
+		mistakes := refusal.Remarks
+		if len(mistakes) == 0 {
+			mistakes = []staging.Remark{{Place: "1:1", Message: refusal.Reason}}
 		}
-		out.Body.Errors = endpoint.MistakesToReader(ctx, wrong.Errors)
+		out.Body.Errors = endpoint.MistakesToReader(ctx, showRemarks(mistakes))
 		return out, nil
-	case err != nil:
+	}
+	if err != nil {
 		return nil, err
 	}
 	out.Body.OK = true
-	out.Body.Warnings = endpoint.MistakesToReader(ctx, p.warnings)
+	out.Body.Warnings = endpoint.MistakesToReader(ctx, showRemarks(candidate.Warnings))
 	if in.Body.Recent {
-		forecast := s.startForecast(ctx, in.Name, p, "1")
-		defer forecast.stop()
-		out.Body.Forecast = forecast.wait()
+		forecast := s.stage.StartForecast(ctx, candidate)
+		defer forecast.Stop()
+		out.Body.Forecast = forecast.Wait()
 		out.Body.Forecast.Unavailable = endpoint.ToReader(ctx, out.Body.Forecast.Unavailable)
 	}
 	if in.Body.Visit != nil {
-		out.Body.Verdict, err = s.try(ctx, in.Name, p, in.Body.Visit)
+		out.Body.Verdict, err = s.tryVisit(ctx, candidate, in.Body.Visit)
 	}
 	return out, err
 }
 
-// try runs an admitted rule set on a visit, with the parameters that the chain gives it.
-func (s *Service) try(ctx context.Context, name string, p *pushed, t *TriedVisit) (*rollout.Trial, error) {
-	known, err := s.readCatalog(ctx)
+// tryVisit runs an admitted rule set on a visit, with the parameters that the chain gives it.
+func (s *Service) tryVisit(
+	ctx context.Context, candidate *staging.Candidate, tried *TriedVisit,
+) (*rollout.Trial, error) {
+	active, err := s.stage.Active(ctx, candidate.Name)
 	if err != nil {
 		return nil, err
 	}
-	set, err := rollout.Compile(p.source, known)
-	if err != nil {
-		return nil, rulesProblem(err)
-	}
-	inForce, err := s.inForce(ctx, name)
+	params, err := active.ParamsFor(candidate)
 	if err != nil {
 		return nil, err
 	}
-	declared, err := catalog.DeclaredParams(p.manifest, nil)
+	v, err := s.describedVisit(tried)
 	if err != nil {
 		return nil, err
 	}
-	params, err := catalog.CompleteParams(declared, inForce.params)
-	if err != nil {
-		params = nil // required ones are not set yet
-	}
-	v, err := s.visit(ctx, t, known, askedBy(p.manifest))
+	lists, err := s.stage.Lists(ctx, candidate.Asks())
 	if err != nil {
 		return nil, err
 	}
-	trial, err := set.Try(ctx, v, params)
+	v.More = &abi.Given{Headers: tried.Headers, Cookies: tried.Cookies, Find: lists.Listed}
+	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
+		view, err := s.Catalog.Read(r)
+		if err != nil {
+			return err
+		}
+		return staging.AddLinkFacts(r, view, &v, s.Now())
+	})
+	if err != nil {
+		return nil, err
+	}
+	if tried.Hour != nil {
+		v.Hour = *tried.Hour
+	}
+	trial, err := candidate.Rules.Try(ctx, v, params)
 	return &trial, err
 }
 
-// visit returns the visit as filters on edges see it.
-func (s *Service) visit(ctx context.Context, t *TriedVisit, known *visit.Catalog, asks []abi.Ask) (v abi.Visit, err error) {
-	if t.IP != "" {
-		address, err := netip.ParseAddr(t.IP)
+// describedVisit returns what filters see of a visitor and their request.
+func (s *Service) describedVisit(tried *TriedVisit) (abi.Visit, error) {
+	v := abi.Visit{
+		UserAgent:     []byte(tried.UserAgent),
+		RequestedWith: []byte(tried.RequestedWith),
+		Language:      visit.FirstLanguage([]byte(tried.Language)),
+		Host:          []byte(tried.Host),
+		Slug:          []byte(tried.Slug),
+		Path:          []byte("/" + link.Slug(tried.Slug).Escaped()),
+		Query:         []byte(tried.Query),
+		Referrer:      []byte(tried.Referrer),
+	}
+	if tried.IP != "" {
+		address, err := netip.ParseAddr(tried.IP)
 		if err != nil {
-			return v, endpoint.FieldProblem(http.StatusUnprocessableEntity, "visit.ip", t.IP, "is not an IP address")
+			return v, endpoint.InvalidField("visit.ip", tried.IP, "is not an IP address")
 		}
 		v.IP = address.As16()
 	}
 	place := s.Country.Lookup(v.IP)
 	v.Country, v.Region, v.ASN = place.Country, place.Region, place.ASN
-	if t.Country != "" {
-		if !links.CountryCode.MatchString(t.Country) {
-			return v, endpoint.FieldProblem(http.StatusUnprocessableEntity, "visit.country", t.Country, "must be two capital letters, such as CN")
+	if tried.Country != "" {
+		if !links.CountryCode.MatchString(tried.Country) {
+			return v, endpoint.InvalidField("visit.country", tried.Country, "must be two capital letters, such as CN")
 		}
-		copy(v.Country[:], t.Country)
+		copy(v.Country[:], tried.Country)
 		v.Region = nil
 	}
-	v.UserAgent, v.RequestedWith, v.Language = []byte(t.UserAgent), []byte(t.RequestedWith), visit.FirstLanguage([]byte(t.Language))
-	v.Slug, v.Path, v.Query, v.Referrer = []byte(t.Slug), []byte("/"+link.Slug(t.Slug).Escaped()), []byte(t.Query), []byte(t.Referrer)
-	lists, err := s.listsOf(ctx, asks)
-	if err != nil {
-		return v, err
-	}
-	v.More = &abi.Given{Headers: t.Headers, Cookies: t.Cookies, Find: lists.Listed}
-	return v, s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		view, err := s.Catalog.Read(r)
-		if err != nil {
-			return err
-		}
-		key := link.Key{Domain: link.Domain(strings.ToLower(t.Host)), Slug: link.Slug(t.Slug)}
-		if _, ours := view.Domains[key.Domain]; !ours {
-			key.Domain = view.Default
-		}
-		v.Host = []byte(key.Domain)
-		visit.NewClock(view.TimeZones()(key.Domain)).Fill(&v, time.Now().Unix())
-		if t.Hour != nil {
-			v.Hour = *t.Hour
-		}
-		l, err := state.GetLink(r, key)
-		if l != nil {
-			key, v.Campaign = l.Key(), []byte(l.Campaign)
-			if len(l.Tags) > 0 {
-				v.Tags = []byte("\n" + strings.Join(l.Tags, "\n") + "\n")
-			}
-			for _, e := range known.Entries() {
-				if slices.Contains(l.Allow, e.ID) {
-					v.Allow.Add(e.Number)
-				}
-				if slices.Contains(l.Guard, e.ID) {
-					v.Guard.Add(e.Number)
-				}
-			}
-		}
-		secret, failed := state.Secret(r)
-		if err = errors.Join(err, failed); err != nil {
-			return err
-		}
-		hashing, err := feed.DeriveKey(secret, feed.PurposeVisitHash)
-		if err == nil {
-			v.Hash, v.Visitor = visit.Hash([16]byte(hashing), key.Bytes(), v.IP, v.UserAgent), visit.Hash([16]byte(hashing), nil, v.IP, v.UserAgent)
-		}
-		return err
-	})
+	return v, nil
 }

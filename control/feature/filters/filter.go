@@ -2,6 +2,7 @@ package filters
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"net/http"
@@ -116,9 +117,7 @@ func (s *Service) registerFilters(to *endpoint.Operations) {
 		"Delete a filter that is not in use",
 	)
 	remove.DefaultStatus = http.StatusNoContent
-	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/filters", func(name string, expected *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{Operation: &statepb.Operation_DeleteFilter{DeleteFilter: &statepb.DeleteFilter{Name: name, Expected: expected}}}
-	}))
+	endpoint.Register(to, remove, endpoint.DeleteOne(s.Core, "DELETE /v1/filters", deleteFilter))
 	endpoint.Register(to, endpoint.Operation(
 		"list-filters", "GET /v1/filters", "filters",
 		"List the filters",
@@ -126,40 +125,42 @@ func (s *Service) registerFilters(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"get-filter", "GET /v1/filters/{name}", "filters",
 		"Show a filter",
-	),
-		func(ctx context.Context, in *FilterPath) (*filterOutput, error) {
-			body, err := s.readFilter(ctx, in.Name)
-			return endpoint.Answer(endpoint.Found(body.Revision), body), err
-		})
+	), s.getFilter)
 	s.registerChecks(to)
 	s.registerVersions(to)
 	s.registerHistory(to)
 }
 
-func (s *Service) readFilter(ctx context.Context, name string) (body filterBody, err error) {
-	found := false
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		var f state.Filter
-		if f, found, err = state.GetFilter(r, name); err != nil || !found {
-			return err
+func deleteFilter(name string, expected *feedpb.Revision) *statepb.Operation {
+	remove := &statepb.DeleteFilter{Name: name, Expected: expected}
+	return &statepb.Operation{Operation: &statepb.Operation_DeleteFilter{DeleteFilter: remove}}
+}
+
+func (s *Service) getFilter(ctx context.Context, in *FilterPath) (*filterOutput, error) {
+	body, err := s.readFilter(ctx, in.Name)
+	return endpoint.Answer(endpoint.Found(body.Revision), body), err
+}
+
+// readFilter returns one filter, with more in its note than a list has.
+func (s *Service) readFilter(ctx context.Context, name string) (filterBody, error) {
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (filterBody, error) {
+		filter, found, err := state.GetFilter(r, name)
+		if err != nil {
+			return filterBody{}, err
+		}
+		if !found {
+			return filterBody{}, endpoint.Problem(http.StatusNotFound, "there is no filter "+name)
 		}
 		chain, err := state.GetChain(r)
 		if err != nil {
-			return err
+			return filterBody{}, err
 		}
-		if body, err = s.showFilter(r, f, chain); err != nil || body.Note != "" {
-			return err
+		body, err := s.showFilter(r, filter, chain)
+		if err == nil && body.Note == "" {
+			body.Note, err = catalog.Mismatches(r, filter, chain)
 		}
-		body.Note, err = catalog.Mismatches(r, f, chain)
-		return err
-	})
-	if err != nil {
 		return body, err
-	}
-	if !found {
-		return body, endpoint.Problem(http.StatusNotFound, "there is no filter "+name)
-	}
-	return body, nil
+	})
 }
 
 func (s *Service) listFilters(ctx context.Context, _ *struct{}) (*listFiltersOutput, error) {
@@ -174,8 +175,8 @@ func (s *Service) listFilters(ctx context.Context, _ *struct{}) (*listFiltersOut
 		if err != nil {
 			return err
 		}
-		for _, f := range filters {
-			body, err := s.showFilter(r, f, chain)
+		for _, filter := range filters {
+			body, err := s.showFilter(r, filter, chain)
 			if err != nil {
 				return err
 			}
@@ -186,86 +187,103 @@ func (s *Service) listFilters(ctx context.Context, _ *struct{}) (*listFiltersOut
 	return out, err
 }
 
-func (s *Service) showFilter(r raftstore.Reader, f state.Filter, chain state.Chain) (filterBody, error) {
-	body := filterBody{
-		Name: f.GetName(), Newest: int(f.GetNewest()), Current: int(f.GetCurrent()), Staged: int(f.GetStaged()),
-		Canary: showCanary(f.GetCanary()), History: []int{}, Params: map[string]abi.Param{}, Revision: f.Revision,
-		Edges: []filterOnEdge{},
-	}
-	for _, n := range f.GetHistory() {
-		body.History = append(body.History, int(n))
-	}
-	for i, place := range chain.GetPlaces() {
-		if place.GetFilter() == f.GetName() && body.Chain == 0 {
-			body.Chain = i + 1
-		}
-	}
-	bound, err := state.Bound(r, f.GetName())
+func (s *Service) showFilter(r raftstore.Reader, filter state.Filter, chain state.Chain) (filterBody, error) {
+	name := filter.GetName()
+	bound, err := state.Bound(r, name)
 	if err != nil {
-		return body, err
+		return filterBody{}, err
 	}
-	body.Bound = boundBody{Links: bound.Links, Domains: append([]string{}, bound.Domains...)}
-	if body.Current == 0 && body.Canary == nil && (body.Chain != 0 || bound.Links > 0 || len(bound.Domains) > 0) {
+	version, err := state.GetVersion(r, name, cmp.Or(filter.GetCurrent(), filter.GetNewest()))
+	if err != nil {
+		return filterBody{}, err
+	}
+	isItsPlace := func(place *statepb.Place) bool { return place.GetFilter() == name }
+	body := filterBody{
+		Name:     name,
+		Newest:   int(filter.GetNewest()),
+		Current:  int(filter.GetCurrent()),
+		Staged:   int(filter.GetStaged()),
+		Canary:   showCanary(filter.GetCanary()),
+		History:  []int{},
+		Chain:    slices.IndexFunc(chain.GetPlaces(), isItsPlace) + 1,
+		Bound:    boundBody{Links: bound.Links, Domains: append([]string{}, bound.Domains...)},
+		Params:   map[string]abi.Param{},
+		Revision: filter.Revision,
+		Edges:    []filterOnEdge{},
+	}
+	for _, number := range filter.GetHistory() {
+		body.History = append(body.History, int(number))
+	}
+	isInUse := body.Chain != 0 || bound.Links > 0 || len(bound.Domains) > 0
+	if isInUse && body.Current == 0 && body.Canary == nil {
 		body.Note = "no version is active, so the filter passes every visit"
 	}
-	shown := f.GetCurrent()
-	if shown == 0 {
-		shown = f.GetNewest()
-	}
-	version, err := state.GetVersion(r, f.GetName(), shown)
-	if err != nil {
-		return body, err
-	}
-	if params, err := catalog.DeclaredParams(version.GetManifest(), f.GetSecrets()); err == nil && params != nil {
+	if params, err := catalog.DeclaredParams(version.GetManifest(), filter.GetSecrets()); err == nil && params != nil {
 		body.Params = params
 	}
 	for _, edge := range s.Backend.Edges() {
-		body.Edges = append(body.Edges, onEdge(edge, f.GetName())...)
+		body.Edges = append(body.Edges, onEdge(edge, name)...)
 	}
 	return body, nil
 }
 
-func showCanary(c *statepb.Canary) *canaryBody {
-	if c == nil {
+func showCanary(canary *statepb.Canary) *canaryBody {
+	if canary == nil {
 		return nil
 	}
 	return &canaryBody{
-		CanaryFields: *showTrial(c.GetTrial()), Version: int(c.GetVersion()),
-		StartedAt: time.Unix(0, c.GetStartedAt()).UTC(), StartedBy: c.GetStartedBy(),
+		CanaryFields: *showTrial(canary.GetTrial()),
+		Version:      int(canary.GetVersion()),
+		StartedAt:    endpoint.Time(canary.GetStartedAt()),
+		StartedBy:    canary.GetStartedBy(),
 	}
 }
 
 // onEdge returns the status of each version of a filter on an edge.
-func onEdge(edge feed.Edge, name string) (rows []filterOnEdge) {
+func onEdge(edge feed.Edge, name string) []filterOnEdge {
+	var rows []filterOnEdge
 	for _, status := range edge.Filters {
 		if status.GetName() != name {
 			continue
 		}
 		row := filterOnEdge{
-			Edge: edge.ID, Version: int(status.GetVersion()), Canary: status.GetCanary(),
-			Hash: hex.EncodeToString(status.GetHash()), Error: status.GetError(),
+			Edge:    edge.ID,
+			Version: int(status.GetVersion()),
+			Canary:  status.GetCanary(),
+			Hash:    hex.EncodeToString(status.GetHash()),
+			Error:   status.GetError(),
 		}
-		for _, t := range edge.Tallies {
-			if t.GetName() == name && t.GetVersion() == status.GetVersion() && bytes.Equal(t.GetHash(), status.GetHash()) {
-				row.Tally, row.Tripped = showTally(t), t.GetTripped()
+		for _, tally := range edge.Tallies {
+			isSameVersion := tally.GetName() == name && tally.GetVersion() == status.GetVersion()
+			if isSameVersion && bytes.Equal(tally.GetHash(), status.GetHash()) {
+				row.Tally = showTally(tally)
+				row.Tripped = tally.GetTripped()
 			}
 		}
 		// Edges report a filter twice if it is both in the chain and bound by name.
-		if !slices.ContainsFunc(rows, func(other filterOnEdge) bool {
-			return other.Version == row.Version && other.Canary == row.Canary && other.Hash == row.Hash && other.Error == row.Error
-		}) {
+		if !slices.ContainsFunc(rows, row.hasSameStatus) {
 			rows = append(rows, row)
 		}
 	}
 	return rows
 }
 
-func showTally(t *feedpb.FilterTally) *tallyBody {
-	return &tallyBody{
-		Visits: t.GetPassed() + t.GetAllowed() + t.GetDenied() + t.GetGuided() + t.GetRouted() + t.GetFailed(),
-		Passed: t.GetPassed(), Allowed: t.GetAllowed(), Denied: t.GetDenied(), Guided: t.GetGuided(), Routed: t.GetRouted(),
-		Failed: t.GetFailed(), Erred: t.GetErred(),
+func (f filterOnEdge) hasSameStatus(other filterOnEdge) bool {
+	return f.Version == other.Version && f.Canary == other.Canary && f.Hash == other.Hash && f.Error == other.Error
+}
+
+func showTally(tally *feedpb.FilterTally) *tallyBody {
+	body := &tallyBody{
+		Passed:  tally.GetPassed(),
+		Allowed: tally.GetAllowed(),
+		Denied:  tally.GetDenied(),
+		Guided:  tally.GetGuided(),
+		Routed:  tally.GetRouted(),
+		Failed:  tally.GetFailed(),
+		Erred:   tally.GetErred(),
 	}
+	body.Visits = body.Passed + body.Allowed + body.Denied + body.Guided + body.Routed + body.Failed
+	return body
 }
 
 // versionName names a version of a filter for people.

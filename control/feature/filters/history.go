@@ -49,27 +49,30 @@ func (s *Service) registerHistory(to *endpoint.Operations) {
 }
 
 func (s *Service) getHistory(ctx context.Context, in *FilterPath) (*historyOutput, error) {
-	out := &historyOutput{}
-	out.Body.Events = []eventBody{}
 	names, err := s.Actors(ctx)
 	if err != nil {
 		return nil, err
 	}
+	out := &historyOutput{}
 	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		events, err := state.Events(r, in.Name)
-		for _, e := range slices.Backward(events) {
+		for _, event := range slices.Backward(events) {
 			out.Body.Events = append(out.Body.Events, eventBody{
-				Number: int(e.GetNumber()), At: time.Unix(0, e.GetAt()).UTC(), By: e.GetBy(), Name: names[e.GetBy()], What: eventNames[e.GetWhat()],
-				Version: int(e.GetVersion()), Previous: int(e.GetPrevious()), Reason: e.GetReason(), Canary: showTrial(e.GetTrial()),
+				Number:   int(event.GetNumber()),
+				At:       endpoint.Time(event.GetAt()),
+				By:       event.GetBy(),
+				Name:     names[event.GetBy()],
+				What:     eventNames[event.GetWhat()],
+				Version:  int(event.GetVersion()),
+				Previous: int(event.GetPrevious()),
+				Reason:   event.GetReason(),
+				Canary:   showTrial(event.GetTrial()),
 			})
 		}
 		return err
 	})
-	if err != nil {
-		return nil, err
+	if err == nil && len(out.Body.Events) == 0 {
+		err = endpoint.Problem(http.StatusNotFound, "there is no filter "+in.Name)
 	}
-	if len(out.Body.Events) == 0 {
-		return nil, endpoint.Problem(http.StatusNotFound, "there is no filter "+in.Name)
-	}
-	return out, nil
+	return out, err
 }

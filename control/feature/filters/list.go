@@ -1,30 +1,19 @@
 package filters
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
-	"unique"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/stats"
-	"suodi/control/protocol/feed"
-	"suodi/control/protocol/feed/feedpb"
-	"suodi/control/protocol/link"
-	"suodi/control/protocol/list"
+	"suodi/control/feature/filters/namedlist"
 	"suodi/control/protocol/safety"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/raftstore"
-	"suodi/wasm/abi"
 )
 
 // ListBody is a named list as the API returns it.
@@ -86,17 +75,7 @@ func (s *Service) registerLists(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"list-lists", "GET /v1/lists", "lists",
 		"List the named lists that rules use",
-	), endpoint.ListAll(s.Core, func(r raftstore.Reader) (all []askedList, err error) {
-		lists, err := state.Lists(r)
-		if err != nil {
-			return nil, err
-		}
-		users, err := listUsers(r)
-		for _, l := range lists {
-			all = append(all, askedList{l, users})
-		}
-		return all, err
-	}, showList, func(out *listListsOutput) *[]ListBody { return &out.Body.Lists }))
+	), endpoint.ListAll(s.Core, findLists, showList, func(out *listListsOutput) *[]ListBody { return &out.Body.Lists }))
 	endpoint.Register(to, endpoint.Operation(
 		"get-list", "GET /v1/lists/{name}", "lists",
 		"Show a named list",
@@ -123,7 +102,7 @@ func (s *Service) registerLists(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"list-list-entries", "GET /v1/lists/{name}/entries", "lists",
 		"List or search the entries of a named list",
-	), s.listListed)
+	), s.listEntries)
 	endpoint.Register(to, endpoint.Operation(
 		"get-list-history", "GET /v1/lists/{name}/history", "lists",
 		"List the changes to a named list",
@@ -134,241 +113,134 @@ func (s *Service) registerLists(to *endpoint.Operations) {
 	), s.undoList)
 }
 
-// askedList is a list with the filters that ask each.
-type askedList struct {
+// usedList is a named list with the filters that use it.
+type usedList struct {
 	state.Blocklist
-	users map[string][]string
+	name  string
+	users []string
 }
 
-// listUsers returns the filters that ask each list.
-func listUsers(r raftstore.Reader) (map[string][]string, error) {
-	filters, err := state.Filters(r)
-	users := map[string][]string{}
-	for _, f := range filters {
-		for _, number := range []uint32{f.GetCurrent(), f.GetStaged(), f.GetCanary().GetVersion()} {
-			if number == 0 {
-				continue
-			}
-			version, err := state.GetVersion(r, f.GetName(), number)
-			if err != nil {
-				return nil, err
-			}
-			for _, ask := range askedBy(version.GetManifest()) {
-				if ask.List != "" && !slices.Contains(users[ask.List], f.GetName()) {
-					users[ask.List] = append(users[ask.List], f.GetName())
-				}
-			}
-		}
-	}
-	return users, err
+func withUsers(stored state.Blocklist, users map[string][]string) usedList {
+	name := strings.TrimPrefix(stored.GetName(), state.ListName(""))
+	return usedList{Blocklist: stored, name: name, users: users[name]}
 }
 
-// manifestOf decodes a stored manifest; of a module without one it is empty.
-func manifestOf(stored []byte) (m abi.Manifest) {
-	if len(stored) == 0 || json.Unmarshal(stored, &m) != nil {
-		return abi.Manifest{}
+func findLists(r raftstore.Reader) ([]usedList, error) {
+	lists, err := state.Lists(r)
+	if err != nil {
+		return nil, err
 	}
-	return m
+	users, err := namedlist.Users(r)
+	var all []usedList
+	for _, stored := range lists {
+		all = append(all, withUsers(stored, users))
+	}
+	return all, err
 }
 
-// askedBy returns what a filter with this manifest asks.
-func askedBy(manifest []byte) []abi.Ask { return manifestOf(manifest).Asked() }
-
-// listWarnings warns of lists that a filter asks and that do not exist, or have entries of another kind.
-func (s *Service) listWarnings(ctx context.Context, source []byte, asks []abi.Ask) (warnings []*huma.ErrorDetail, err error) {
-	for _, ask := range asks {
-		if ask.List == "" {
-			continue
-		}
-		l, err := s.storedList(ctx, ask.List)
-		message := ""
-		switch {
-		case err != nil:
-			return nil, err
-		case l == nil:
-			message = fmt.Sprintf("the list %s does not exist yet, so it contains nothing; create it with suodi list put %[1]s FILE", ask.List)
-		case (ask.From == "ip") != (l.GetKind() == string(list.Networks)):
-			message = fmt.Sprintf("this never matches: the list %s contains %s", ask.List, l.GetKind())
-		default:
-			continue
-		}
-		warnings = append(warnings, &huma.ErrorDetail{Location: placeOf(source, "lists."+ask.List), Message: message})
+// findList returns a list with its digest, or nil.
+func findList(r raftstore.Reader, name string) (*usedList, error) {
+	stored, err := state.GetWholeBlocklist(r, state.ListName(name))
+	if err != nil || stored == nil {
+		return nil, err
 	}
-	return warnings, nil
+	users, err := namedlist.Users(r)
+	return new(withUsers(*stored, users)), err
 }
 
-// placeOf returns where a text first occurs in a rule set.
-func placeOf(source []byte, text string) string {
-	before, _, found := bytes.Cut(source, []byte(text))
-	if !found {
-		return "body:1:1"
-	}
-	return fmt.Sprintf("body:%d:%d", bytes.Count(before, []byte{'\n'})+1, utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])+1)
-}
-
-// unknownWarnings warns of facts that no connected edge knows, as far as a few of them say.
-func (s *Service) unknownWarnings(ctx context.Context, source []byte, needs abi.Facts) (warnings []*huma.ErrorDetail) {
-	edges := slices.DeleteFunc(s.Backend.Edges(), func(e feed.Edge) bool { return !e.Answers })
-	if needs &= abi.FactCountry | abi.FactASN; needs == 0 || len(edges) == 0 {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, stats.SampleTimeout)
-	defer cancel()
-	for _, e := range edges[:min(len(edges), stats.WatchedEdges)] {
-		var said struct{ Facts map[string]any }
-		answer, err := s.Backend.Ask(ctx, e.ID, &feedpb.Ask{Ask: &feedpb.Ask_Explain{Explain: &feedpb.ExplainVisit{}}})
-		if err != nil || json.Unmarshal(answer.GetExplanation(), &said) != nil {
-			return nil // it is not known
-		}
-		var names []string
-		unknown, _ := said.Facts[feed.UnknownFacts].([]any)
-		for _, name := range unknown {
-			names = append(names, fmt.Sprint(name))
-		}
-		facts, _ := abi.FactsNamed(names)
-		needs &= facts
-	}
-	if needs&abi.FactCountry != 0 {
-		warnings = append(warnings, &huma.ErrorDetail{Location: placeOf(source, "visit.country"), Message: `no edge has a location database, so visit.country is always "ZZ"; specify one with suodi-edge --country-db`})
-	}
-	if needs&abi.FactASN != 0 {
-		warnings = append(warnings, &huma.ErrorDetail{Location: placeOf(source, "visit.asn"), Message: "no edge has a location database with network numbers, so visit.asn is always 0; specify one with suodi-edge --country-db"})
-	}
-	return warnings
-}
-
-// builtList is a list as a check or forecast needed it.
-type builtList struct {
-	set      *list.Set
-	revision link.Revision
-	size     uint64 // of its changes so far, in bytes: the parts of a change arrive one by one
-}
-
-// listsOf returns the lists that filters ask. Those of the last call are kept: an editor has its rules checked again
-// and again.
-func (s *Service) listsOf(ctx context.Context, asks []abi.Ask) (list.Sets, error) {
-	kept, _ := s.builtLists.Load().(map[string]builtList)
-	sets, built := list.Sets{}, map[string]builtList{}
-	err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		for _, ask := range asks {
-			l, err := state.GetBlocklist(r, state.ListName(ask.List))
-			if err != nil {
-				return err
-			}
-			if ask.List == "" || l == nil || built[ask.List].set != nil {
-				continue
-			}
-			changes, err := state.ListChanges(r, l.GetName())
-			if err != nil {
-				return err
-			}
-			is := builtList{set: kept[ask.List].set, revision: l.Revision}
-			for _, c := range changes {
-				is.size += c.GetBytes()
-			}
-			if is != kept[ask.List] {
-				b := list.NewBuilder(list.Kind(l.GetKind()))
-				if err := state.EachPart(r, l.GetName(), b.Add); err != nil {
-					return err
-				}
-				is.set = b.Set()
-			}
-			built[ask.List], sets[unique.Make(ask.List)] = is, is.set
-		}
-		return nil
-	})
-	if err == nil && len(built) > 0 {
-		s.builtLists.Store(built)
-	}
-	return sets, err
-}
-
-func showList(view *catalog.View, l *askedList) (ListBody, error) {
-	name := strings.TrimPrefix(l.GetName(), state.ListName(""))
+func showList(view *catalog.View, used *usedList) (ListBody, error) {
 	return ListBody{
-		Name: name, Kind: l.GetKind(), Entries: l.GetHosts(), URL: l.GetUrl(), Minutes: int(l.GetMinutes()), Problem: l.GetProblem(), Digest: l.Digest,
-		UsedBy: append([]string{}, l.users[name]...), Changed: endpoint.ChangedOf(view.Actors, l, l.Revision),
+		Name:    used.name,
+		Kind:    used.GetKind(),
+		Entries: used.GetHosts(),
+		URL:     used.GetUrl(),
+		Minutes: int(used.GetMinutes()),
+		Problem: used.GetProblem(),
+		Digest:  used.Digest,
+		UsedBy:  append([]string{}, used.users...),
+		Changed: endpoint.ChangedOf(view.Actors, used, used.Revision),
 	}, nil
 }
 
 func (s *Service) getList(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[ListBody], error) {
-	return endpoint.GetOne(s.Core, "list", func(r raftstore.Reader, name string) (*askedList, error) {
-		l, err := state.GetWholeBlocklist(r, state.ListName(name))
-		if err != nil || l == nil {
-			return nil, err
-		}
-		users, err := listUsers(r)
-		return &askedList{*l, users}, err
-	}, showList)(ctx, in)
+	return endpoint.GetOne(s.Core, "list", findList, showList)(ctx, in)
 }
 
-// storedList returns a list as it is stored; nil: there is none.
-func (s *Service) storedList(ctx context.Context, name string) (l *state.Blocklist, err error) {
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		l, err = state.GetBlocklist(r, state.ListName(name))
-		return err
+// storedList returns a list as it is stored, or nil.
+func (s *Service) storedList(ctx context.Context, name string) (*state.Blocklist, error) {
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*state.Blocklist, error) {
+		return namedlist.Get(r, name)
 	})
-	return l, err
 }
 
-// readList calls read with a list that must exist, and the names of people.
-func (s *Service) readList(ctx context.Context, name string, read func(r raftstore.Reader, l *state.Blocklist, names map[string]string) error) error {
+// openList is a list that exists, in one view of the state.
+type openList struct {
+	*state.Blocklist
+	reader raftstore.Reader
+	// names has those of users and tokens, by their ids.
+	names map[string]string
+}
+
+// readList calls read with a list that must exist.
+func (s *Service) readList(ctx context.Context, name string, read func(openList) error) error {
 	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		view, err := s.Catalog.Read(r)
 		if err != nil {
 			return err
 		}
-		l, err := state.GetBlocklist(r, state.ListName(name))
+		stored, err := namedlist.Get(r, name)
 		if err != nil {
 			return err
 		}
-		if l == nil {
+		if stored == nil {
 			return endpoint.Problem(http.StatusNotFound, "there is no list "+name+"; create it with suodi list put")
 		}
-		return read(r, l, view.Actors)
+		return read(openList{Blocklist: stored, reader: r, names: view.Actors})
 	})
 }
 
-func (s *Service) listListed(ctx context.Context, in *listedInput) (*listedOutput, error) {
+func (s *Service) listEntries(ctx context.Context, in *listedInput) (*listedOutput, error) {
 	out := &listedOutput{}
 	out.Body.Entries = []ListEntry{}
-	return out, s.readList(ctx, in.Name, func(r raftstore.Reader, l *state.Blocklist, names map[string]string) error {
-		found, search := []string{}, []byte(strings.ToLower(strings.TrimSpace(in.Search)))
-		if err := state.EachPart(r, l.GetName(), func(part safety.Part, content []byte) error {
-			return safety.EachEntry(part, content, func(entry []byte) {
-				if bytes.Contains(bytes.ToLower(entry), search) {
-					found = append(found, string(entry))
-				}
-			})
-		}); err != nil {
+	err := s.readList(ctx, in.Name, func(open openList) error {
+		found, err := namedlist.Search(open.reader, open.Blocklist, in.Search)
+		if err != nil {
 			return err
 		}
-		slices.Sort(found)
 		out.Body.More = len(found) > in.Limit
 		for _, entry := range found[:min(in.Limit, len(found))] {
-			shown := ListEntry{Entry: entry}
-			if note, err := state.BlockNoteOf(r, l.GetName(), []byte(entry)); err != nil {
+			note, err := state.BlockNoteOf(open.reader, open.GetName(), []byte(entry))
+			if err != nil {
 				return err
-			} else if note != nil {
-				at := time.Unix(0, note.GetCreatedAt()).UTC()
-				shown.AddedAt, shown.AddedBy = &at, names[note.GetCreatedBy()]
+			}
+			shown := ListEntry{Entry: entry}
+			if note != nil {
+				shown.AddedAt = new(endpoint.Time(note.GetCreatedAt()))
+				shown.AddedBy = open.names[note.GetCreatedBy()]
 			}
 			out.Body.Entries = append(out.Body.Entries, shown)
 		}
 		return nil
 	})
+	return out, err
 }
 
 func (s *Service) getListHistory(ctx context.Context, in *endpoint.NamePath) (*listHistoryOutput, error) {
 	out := &listHistoryOutput{}
 	out.Body.Changes = []ListChange{}
-	return out, s.readList(ctx, in.Name, func(r raftstore.Reader, l *state.Blocklist, names map[string]string) error {
-		changes, err := state.ListChanges(r, l.GetName())
-		for _, c := range changes {
+	err := s.readList(ctx, in.Name, func(open openList) error {
+		changes, err := state.ListChanges(open.reader, open.GetName())
+		for _, change := range changes {
 			out.Body.Changes = append(out.Body.Changes, ListChange{
-				int(c.Number), time.Unix(0, c.GetAt()).UTC(), c.GetBy(), names[c.GetBy()], int(c.GetAdded()), int(c.GetRemoved()),
+				Number:  int(change.Number),
+				At:      endpoint.Time(change.GetAt()),
+				By:      change.GetBy(),
+				Name:    open.names[change.GetBy()],
+				Added:   int(change.GetAdded()),
+				Removed: int(change.GetRemoved()),
 			})
 		}
 		return err
 	})
+	return out, err
 }

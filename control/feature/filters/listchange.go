@@ -12,14 +12,15 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/transfer"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
 	"suodi/control/protocol/safety"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
-	"suodi/raftstore"
 )
 
 // savedList is a list after a change.
@@ -56,6 +57,59 @@ type undoListInput struct {
 	From int `query:"from" minimum:"1" doc:"Number of the oldest change to undo, together with all later changes; default: the last change. Undoing twice restores the current entries."`
 }
 
+// skippedLines are the lines of a text that are not entries.
+type skippedLines struct {
+	first []*safety.LineError
+	more  int
+}
+
+func (s skippedLines) count() int { return len(s.first) + s.more }
+
+func (s skippedLines) show() []string {
+	shown := []string{}
+	for _, line := range s.first {
+		shown = append(shown, line.Error())
+	}
+	return shown
+}
+
+// check refuses a name or an address that a list cannot have. IsUnknown says that nothing tells of which kind it is.
+func (in *putListInput) check(grant auth.Grant, isUnknown bool) error {
+	if !list.Name.MatchString(in.Name) {
+		return endpoint.InvalidField("name", in.Name,
+			"must be lower-case letters, digits and _, because rules refer to it as lists.NAME")
+	}
+	if in.URL == "" {
+		return nil
+	}
+	address, err := url.Parse(in.URL)
+	switch {
+	case !grant.Has(auth.Admin):
+		return endpoint.Problem(http.StatusForbidden,
+			"only admins can have lists fetched, because the address could be inside your own network")
+	case err != nil || address.Scheme != "http" && address.Scheme != "https" || address.Host == "":
+		return endpoint.InvalidField("url", in.URL, "must be an http or https address")
+	case isUnknown:
+		return endpoint.InvalidField("kind", "",
+			"is required for a new list that is fetched: hosts, networks, words or slugs")
+	}
+	return nil
+}
+
+// parseList returns the entries in a list's text, which must have some unless it is empty.
+func parseList(kind list.Kind, text []byte) (*safety.List, skippedLines, error) {
+	entries, first, more, err := kind.Parse(text)
+	if err != nil {
+		return nil, skippedLines{}, endpoint.Problem(http.StatusUnprocessableEntity, "the list has "+err.Error())
+	}
+	if len(entries.Hosts) == 0 && len(first) > 0 {
+		return nil, skippedLines{}, endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf(
+			"none of the lines is an entry of kind %s: %s. The list was not changed; to empty it, send an empty body",
+			kind, first[0]))
+	}
+	return entries, skippedLines{first: first, more: more}, nil
+}
+
 func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Output[savedList], error) {
 	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
@@ -70,159 +124,186 @@ func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Outp
 		return nil, err
 	}
 	kind := list.Kind(in.Kind)
-	switch {
-	case kind == "" && stored != nil:
+	if kind == "" && stored != nil {
 		kind = list.Kind(stored.GetKind())
-	case kind == "":
+	}
+	if err := in.check(endpoint.CallerOf(ctx).Grant(), kind == "" && len(text) == 0); err != nil {
+		return nil, err
+	}
+	if kind == "" {
 		kind = list.Guess(text)
 	}
-	address, err := url.Parse(in.URL)
-	switch {
-	case !list.Name.MatchString(in.Name):
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "name", in.Name, "must be lower-case letters, digits and _, because rules refer to it as lists.NAME")
-	case in.URL != "" && !endpoint.CallerOf(ctx).Grant().Has(auth.Admin):
-		return nil, endpoint.Problem(http.StatusForbidden, "only admins can have lists fetched, because the address could be inside your own network")
-	case err != nil || in.URL != "" && (address.Scheme != "http" && address.Scheme != "https" || address.Host == ""):
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "url", in.URL, "must be an http or https address")
-	case in.URL != "" && in.Kind == "" && stored == nil && len(text) == 0:
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "kind", "", "is required for a new list that is fetched: hosts, networks, words or slugs")
-	}
-	entries, wrong, more, err := kind.Parse(text)
-	switch {
-	case err != nil:
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the list has "+err.Error())
-	case len(entries.Hosts) == 0 && len(wrong) > 0:
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf("none of the lines is an entry of kind %s: %s. The list was not changed; to empty it, send an empty body", kind, wrong[0]))
-	}
-	put := &statepb.PutBlocklist{List: &statepb.Blocklist{Name: state.ListName(in.Name), Kind: string(kind)}, Expected: expected}
-	if in.URL != "" {
-		put.List.Url, put.List.Minutes = in.URL, uint32(in.Minutes)
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/lists", in.Name, in.IfMatch, in.Kind, in.URL, fmt.Sprint(in.Minutes), string(in.RawBody))
-	if in.URL != "" && len(in.RawBody) == 0 { // it keeps its entries until it is fetched
-		out, _, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: &statepb.EditBlocklist{List: put.GetList(), Expected: expected}}})
-		if err != nil {
-			return nil, err
-		}
-		return s.listSaved(ctx, r, &in.NamePath, out.GetRevision(), wrong, more)
-	}
-	revision, err := s.replaceBlocklist(ctx, r, put, entries)
+	entries, skipped, err := parseList(kind, text)
 	if err != nil {
 		return nil, err
 	}
-	return s.listSaved(ctx, r, &in.NamePath, feed.FromRevision(revision), wrong, more)
+	settings := &statepb.Blocklist{Name: state.ListName(in.Name), Kind: string(kind)}
+	if in.URL != "" {
+		settings.Url = in.URL
+		settings.Minutes = uint32(in.Minutes)
+	}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PUT /v1/lists", in.Name, in.IfMatch, in.Kind, in.URL, fmt.Sprint(in.Minutes), string(in.RawBody))
+	var revision link.Revision
+	if in.URL != "" && len(in.RawBody) == 0 { // It keeps its entries until it is fetched.
+		var outcome *statepb.Outcome
+		edit := &statepb.EditBlocklist{List: settings, Expected: expected}
+		outcome, _, err = s.Change(ctx, request, editOperation(edit))
+		revision = feed.ToRevision(outcome.GetRevision())
+	} else {
+		put := &statepb.PutBlocklist{List: settings, Expected: expected}
+		revision, err = s.replaceBlocklist(ctx, request, put, entries)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.answerSaved(ctx, request, in.Name, revision, skipped)
 }
 
-// listSaved answers with a list after a change.
-func (s *Service) listSaved(ctx context.Context, r *endpoint.Request, name *endpoint.NamePath, revision *feedpb.Revision, wrong []*safety.LineError, more int) (*endpoint.Output[savedList], error) {
-	shown, err := s.getList(ctx, name)
+// answerSaved answers with a list after the change that made a revision.
+func (s *Service) answerSaved(
+	ctx context.Context, request *endpoint.Request, name string, revision link.Revision, skipped skippedLines,
+) (*endpoint.Output[savedList], error) {
+	shown, err := s.getList(ctx, &endpoint.NamePath{Name: name})
 	if err != nil {
 		return nil, err
 	}
-	w := s.Finish(ctx, r, feed.ToRevision(revision))
-	w.ETag = shown.ETag
-	saved := savedList{ListBody: shown.Body, Skipped: len(wrong) + more, Bad: []string{}}
-	for _, line := range wrong {
-		saved.Bad = append(saved.Bad, line.Error())
+	result := s.Finish(ctx, request, revision)
+	result.ETag = shown.ETag
+	return endpoint.Answer(result, savedList{ListBody: shown.Body, Skipped: skipped.count(), Bad: skipped.show()}), nil
+}
+
+// parseEntries returns the entries in a field of a request, and adds those that are not valid to the skipped ones.
+func parseEntries(kind list.Kind, given []string, skipped *skippedLines) (*safety.List, error) {
+	entries, first, more, err := kind.Parse([]byte(strings.Join(given, "\n")))
+	if err != nil {
+		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the request has "+err.Error())
 	}
-	return endpoint.Answer(w, saved), nil
+	skipped.first = append(skipped.first, first...)
+	skipped.more += more
+	return entries, nil
+}
+
+// editableKind returns the kind of a list whose entries are changed here.
+func (s *Service) editableKind(ctx context.Context, name string) (kind list.Kind, err error) {
+	err = s.readList(ctx, name, func(open openList) error {
+		kind = list.Kind(open.GetKind())
+		if open.GetUrl() != "" {
+			return endpoint.Problem(http.StatusConflict,
+				fmt.Sprintf("the list %s is fetched from %s; change it there", name, open.GetUrl()))
+		}
+		return nil
+	})
+	return kind, err
 }
 
 func (s *Service) editList(ctx context.Context, in *patchListInput) (*endpoint.Output[savedList], error) {
-	want, err := endpoint.IfMatch(in.IfMatch)
+	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
-	var stored *state.Blocklist
-	if err := s.readList(ctx, in.Name, func(_ raftstore.Reader, l *state.Blocklist, _ map[string]string) error {
-		if stored = l; l.GetUrl() != "" {
-			return endpoint.Problem(http.StatusConflict, fmt.Sprintf("the list %s is fetched from %s; change it there", in.Name, l.GetUrl()))
-		}
-		return nil
-	}); err != nil {
-		return nil, err
-	}
-	var parts [2]*safety.List
-	var wrong []*safety.LineError
-	more := 0
-	for i, entries := range [][]string{in.Body.Add, in.Body.Remove} {
-		var bad []*safety.LineError
-		var others int
-		if parts[i], bad, others, err = list.Kind(stored.GetKind()).Parse([]byte(strings.Join(entries, "\n"))); err != nil {
-			return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the request has "+err.Error())
-		}
-		wrong, more = append(wrong, bad...), more+others
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PATCH /v1/lists", in.Name, in.IfMatch, string(in.RawBody))
-	out, err := s.ProposeUpdate(ctx, r, want, func() ([]*statepb.Operation, error) {
-		now, err := s.storedList(ctx, in.Name)
-		if err != nil || now == nil {
-			return nil, cmp.Or[error](err, endpoint.Problem(http.StatusNotFound, "there is no list "+in.Name))
-		}
-		op := &statepb.EditBlocklist{List: now.Blocklist, Expected: cmp.Or(want, feed.FromRevision(now.Revision)), Parts: blocklist.Edits(parts[0], parts[1])}
-		for _, entry := range parts[0].Hosts {
-			op.Notes = append(op.Notes, &statepb.BlockNote{Entry: []byte(entry)})
-		}
-		return []*statepb.Operation{{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: op}}}, nil
-	})
-	if err == nil {
-		err = state.Refused(out)
-	}
+	kind, err := s.editableKind(ctx, in.Name)
 	if err != nil {
 		return nil, err
 	}
-	return s.listSaved(ctx, r, &in.NamePath, out.GetRevision(), wrong, more)
-}
-
-func (s *Service) deleteList(ctx context.Context, in *endpoint.DeleteInput) (*endpoint.ChangeResult, error) {
-	var users map[string][]string
-	if err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		users, err = listUsers(r)
-		return err
-	}); err != nil {
-		return nil, err
-	}
-	if len(users[in.Name]) > 0 {
-		return nil, endpoint.Problem(http.StatusConflict, fmt.Sprintf("the list %s is used by %s; change these rules first", in.Name, strings.Join(users[in.Name], ", ")))
-	}
-	return endpoint.DeleteOne(s.Core, "DELETE /v1/lists", func(name string, expected *feedpb.Revision) *statepb.Operation {
-		return &statepb.Operation{Operation: &statepb.Operation_DeleteBlocklist{DeleteBlocklist: &statepb.DeleteBlocklist{Name: state.ListName(name), Expected: expected}}}
-	})(ctx, in)
-}
-
-func (s *Service) undoList(ctx context.Context, in *undoListInput) (*endpoint.Output[savedList], error) {
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/lists/undo", in.Name, fmt.Sprint(in.From))
-	id := r.Idempotency(ctx, 0)
-	cached, err := s.CachedResult(ctx, r, id)
+	var skipped skippedLines
+	added, err := parseEntries(kind, in.Body.Add, &skipped)
 	if err != nil {
 		return nil, err
 	}
-	revision := lastRevision(cached)
-	if cached == nil {
-		var operations []*statepb.Operation
-		if err := s.readList(ctx, in.Name, func(r raftstore.Reader, l *state.Blocklist, _ map[string]string) error {
-			changes, err := state.ListChanges(r, l.GetName())
-			at := slices.IndexFunc(changes, func(c state.ListChange) bool { return in.From == 0 || int(c.Number) == in.From })
-			switch {
-			case err != nil:
-				return err
-			case l.GetUrl() != "":
-				return endpoint.Problem(http.StatusConflict, fmt.Sprintf("the list %s is fetched from %s, so the next fetch would undo this; correct it there, or replace the list without url", in.Name, l.GetUrl()))
-			case at < 0:
-				return endpoint.Problem(http.StatusNotFound, fmt.Sprintf("the list has no change %d; GET …/history lists the changes that are still kept", in.From))
-			case changes[at].GetBefore() == nil:
-				return endpoint.Problem(http.StatusConflict, "this change created the list, so there is nothing to go back to; delete the list instead")
-			}
-			operations, err = state.UndoList(r, l, changes[at])
-			return err
-		}); err != nil {
-			return nil, err
-		}
-		to, err := blocklist.Send(ctx, s.Backend, operations, blocklist.Replacement{Actor: endpoint.Actor(ctx), Owner: r.Owner, Idempotency: id})
+	removed, err := parseEntries(kind, in.Body.Remove, &skipped)
+	if err != nil {
+		return nil, err
+	}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PATCH /v1/lists", in.Name, in.IfMatch, string(in.RawBody))
+	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
+		stored, err := s.storedList(ctx, in.Name)
 		if err != nil {
 			return nil, err
 		}
-		revision = feed.FromRevision(to)
+		if stored == nil {
+			return nil, endpoint.Problem(http.StatusNotFound, "there is no list "+in.Name)
+		}
+		edit := &statepb.EditBlocklist{
+			List:     stored.Blocklist,
+			Expected: cmp.Or(expected, feed.FromRevision(stored.Revision)),
+			Parts:    blocklist.Edits(added, removed),
+		}
+		for _, entry := range added.Hosts {
+			edit.Notes = append(edit.Notes, &statepb.BlockNote{Entry: []byte(entry)})
+		}
+		return []*statepb.Operation{editOperation(edit)}, nil
+	})
+	if err != nil {
+		return nil, err
 	}
-	return s.listSaved(ctx, r, &in.NamePath, revision, nil, 0)
+	if err := state.Refused(outcome); err != nil {
+		return nil, err
+	}
+	return s.answerSaved(ctx, request, in.Name, feed.ToRevision(outcome.GetRevision()), skipped)
+}
+
+func (s *Service) deleteList(ctx context.Context, in *endpoint.DeleteInput) (*endpoint.ChangeResult, error) {
+	users, err := endpoint.Latest(ctx, s.Core, namedlist.Users)
+	if err != nil {
+		return nil, err
+	}
+	if filters := strings.Join(users[in.Name], ", "); filters != "" {
+		return nil, endpoint.Problem(http.StatusConflict,
+			fmt.Sprintf("the list %s is used by %s; change these rules first", in.Name, filters))
+	}
+	remove := func(name string, expected *feedpb.Revision) *statepb.Operation {
+		return deleteBlocklist(state.ListName(name), expected)
+	}
+	return endpoint.DeleteOne(s.Core, "DELETE /v1/lists", remove)(ctx, in)
+}
+
+func (s *Service) undoList(ctx context.Context, in *undoListInput) (*endpoint.Output[savedList], error) {
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/lists/undo", in.Name, fmt.Sprint(in.From))
+	idempotency := request.Idempotency(ctx, 0)
+	cached, err := s.CachedResult(ctx, request, idempotency)
+	if err != nil {
+		return nil, err
+	}
+	if cached != nil {
+		return s.answerSaved(ctx, request, in.Name, lastRevision(cached), skippedLines{})
+	}
+	var operations []*statepb.Operation
+	err = s.readList(ctx, in.Name, func(open openList) (err error) {
+		operations, err = in.operations(open)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	sender := blocklist.Replacement{Actor: endpoint.Actor(ctx), Owner: request.Owner, Idempotency: idempotency}
+	revision, err := blocklist.Send(ctx, s.Backend, operations, sender)
+	if err != nil {
+		return nil, err
+	}
+	return s.answerSaved(ctx, request, in.Name, revision, skippedLines{})
+}
+
+// operations returns what undoes the changes that a request names.
+func (in *undoListInput) operations(open openList) ([]*statepb.Operation, error) {
+	changes, err := state.ListChanges(open.reader, open.GetName())
+	if err != nil {
+		return nil, err
+	}
+	isOldestUndone := func(change state.ListChange) bool { return in.From == 0 || int(change.Number) == in.From }
+	at := slices.IndexFunc(changes, isOldestUndone)
+	switch {
+	case open.GetUrl() != "":
+		return nil, endpoint.Problem(http.StatusConflict, fmt.Sprintf(
+			"the list %s is fetched from %s, so the next fetch would undo this; correct it there, or replace the list without url",
+			in.Name, open.GetUrl()))
+	case at < 0:
+		return nil, endpoint.Problem(http.StatusNotFound, fmt.Sprintf(
+			"the list has no change %d; GET …/history lists the changes that are still kept", in.From))
+	case changes[at].GetBefore() == nil:
+		return nil, endpoint.Problem(http.StatusConflict,
+			"this change created the list, so there is nothing to go back to; delete the list instead")
+	}
+	return state.UndoList(open.reader, open.Blocklist, changes[at])
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -80,16 +81,7 @@ func (s *Service) registerPlatforms(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"list-platforms", "GET /v1/platforms", "platforms",
 		"List the platform catalog",
-	),
-		func(ctx context.Context, _ *struct{}) (*listPlatformsOutput, error) {
-			platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
-			out := &listPlatformsOutput{}
-			out.Body.Platforms = []platformBody{}
-			for _, p := range platforms {
-				out.Body.Platforms = append(out.Body.Platforms, showPlatform(p))
-			}
-			return out, err
-		})
+	), s.listPlatforms)
 	endpoint.Register(to, endpoint.Operation(
 		"get-platform", "GET /v1/platforms/{id}", "platforms",
 		"Show a platform",
@@ -97,32 +89,21 @@ func (s *Service) registerPlatforms(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"put-platform", "PUT /v1/platforms/{id}", "platforms",
 		"Add a platform, or replace all its fields",
-	),
-		func(ctx context.Context, in *putPlatformInput) (*platformOutput, error) {
-			return s.putPlatform(ctx, endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/platforms", in.ID, in.IfMatch, string(in.RawBody)), in)
-		})
+	), s.putPlatform)
 	endpoint.Register(to, endpoint.Operation(
 		"update-platform", "PATCH /v1/platforms/{id}", "platforms",
 		"Change some fields of a platform",
 	), s.patchPlatform)
 }
 
-// readCatalog returns the classifier's catalog of all platforms.
-func (s *Service) readCatalog(ctx context.Context) (*visit.Catalog, error) {
+func (s *Service) listPlatforms(ctx context.Context, _ *struct{}) (*listPlatformsOutput, error) {
 	platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
-	if err != nil {
-		return nil, err
+	out := &listPlatformsOutput{}
+	out.Body.Platforms = []platformBody{}
+	for _, platform := range platforms {
+		out.Body.Platforms = append(out.Body.Platforms, showPlatform(platform))
 	}
-	return catalogOf(platforms)
-}
-
-// catalogOf returns the classifier's catalog of the platforms.
-func catalogOf(platforms []state.Platform) (*visit.Catalog, error) {
-	entries := make([]visit.Entry, len(platforms))
-	for i, p := range platforms {
-		entries[i] = feed.ToEntry(p.Platform)
-	}
-	return visit.NewCatalog(entries)
+	return out, err
 }
 
 // PlatformPath names one platform.
@@ -165,96 +146,93 @@ type patchPlatformInput struct {
 	RawBody []byte
 }
 
-func (s *Service) patchPlatform(ctx context.Context, in *patchPlatformInput) (*platformOutput, error) {
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PATCH /v1/platforms", in.ID, in.IfMatch, string(in.RawBody))
-	return endpoint.PatchObject(r, in.IfMatch, in.Body, func() (*platformOutput, error) { return s.getPlatform(ctx, &in.PlatformPath) },
-		func(p *platformBody) PlatformFields { return p.PlatformFields },
-		func(fields PlatformFields, match string) (*platformOutput, error) {
-			return s.putPlatform(ctx, r, &putPlatformInput{PlatformPath: in.PlatformPath, IfMatch: match, Body: fields})
-		}, in.RawBody, "id", "number")
+func (s *Service) putPlatform(ctx context.Context, in *putPlatformInput) (*platformOutput, error) {
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PUT /v1/platforms", in.ID, in.IfMatch, string(in.RawBody))
+	return s.replacePlatform(ctx, request, in.Body.entry(in.ID), in.IfMatch)
 }
 
-func (s *Service) putPlatform(ctx context.Context, r *endpoint.Request, in *putPlatformInput) (*platformOutput, error) {
-	expected, err := endpoint.IfMatch(in.IfMatch)
+func (s *Service) patchPlatform(ctx context.Context, in *patchPlatformInput) (*platformOutput, error) {
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PATCH /v1/platforms", in.ID, in.IfMatch, string(in.RawBody))
+	get := func() (*platformOutput, error) { return s.getPlatform(ctx, &in.PlatformPath) }
+	fieldsOf := func(platform *platformBody) PlatformFields { return platform.PlatformFields }
+	put := func(fields PlatformFields, ifMatch string) (*platformOutput, error) {
+		return s.replacePlatform(ctx, request, fields.entry(in.ID), ifMatch)
+	}
+	return endpoint.PatchObject(request, in.IfMatch, in.Body, get, fieldsOf, put, in.RawBody, "id", "number")
+}
+
+// entry returns the fields as an entry of the catalog, without a number.
+func (f PlatformFields) entry(id string) visit.Entry {
+	entry := visit.Entry{
+		ID:       id,
+		Zh:       cmp.Or(f.Zh, f.En),
+		En:       cmp.Or(f.En, f.Zh),
+		Kind:     visit.Kind(f.Kind),
+		Order:    f.Order,
+		Packages: f.Packages,
+		Retired:  f.Retired,
+	}
+	for _, pattern := range f.Match {
+		entry.Match = append(entry.Match, pattern.Alternative)
+	}
+	return entry
+}
+
+func (s *Service) replacePlatform(
+	ctx context.Context, request *endpoint.Request, entry visit.Entry, ifMatch string,
+) (*platformOutput, error) {
+	expected, err := endpoint.IfMatch(ifMatch)
 	if err != nil {
 		return nil, err
 	}
-	if endpoint.MustExist(in.IfMatch) {
+	if endpoint.MustExist(ifMatch) {
 		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 		if err != nil {
 			return nil, err
 		}
-		if !slices.ContainsFunc(platforms, func(p state.Platform) bool { return p.GetId() == in.ID }) {
-			return nil, endpoint.MissingProblem("platform " + in.ID)
+		if !slices.ContainsFunc(platforms, func(other state.Platform) bool { return other.GetId() == entry.ID }) {
+			return nil, endpoint.MissingProblem("platform " + entry.ID)
 		}
 	}
-	entry := visit.Entry{
-		ID: in.ID, Zh: cmp.Or(in.Body.Zh, in.Body.En), En: cmp.Or(in.Body.En, in.Body.Zh), Kind: visit.Kind(in.Body.Kind), Order: in.Body.Order,
-		Packages: in.Body.Packages, Retired: in.Body.Retired,
-	}
-	for _, m := range in.Body.Match {
-		entry.Match = append(entry.Match, m.Alternative)
-	}
-	out, err := s.tryPlatform(ctx, r, entry, expected)
+	outcome, err := s.proposePlatform(ctx, request, entry, expected)
 	if err != nil {
 		return nil, err
 	}
-	now, err := s.getPlatform(ctx, &in.PlatformPath)
+	shown, err := s.getPlatform(ctx, &PlatformPath{ID: entry.ID})
 	if err != nil {
 		return nil, err
 	}
-	return endpoint.Answer(s.Finish(ctx, r, feed.ToRevision(out.GetRevision())), now.Body), nil
+	return endpoint.Answer(s.Finish(ctx, request, feed.ToRevision(outcome.GetRevision())), shown.Body), nil
 }
 
-// tryPlatform checks an entry against the catalog and proposes it. It retries when the catalog has
-// changed in between.
-func (s *Service) tryPlatform(ctx context.Context, r *endpoint.Request, entry visit.Entry, expected *feedpb.Revision) (*statepb.Outcome, error) {
-	for try := 0; ; try++ {
-		result, err := s.ProposeFor(ctx, r, r.First+try, func() ([]*statepb.Operation, error) {
-			platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
-			if err != nil {
-				return nil, err
-			}
-			return []*statepb.Operation{{Operation: &statepb.Operation_PutPlatform{PutPlatform: &statepb.PutPlatform{
-				Platform: feed.FromEntry(entry), Expected: expected, Catalog: feed.FromRevision(state.NewestPlatform(platforms)),
-			}}}}, tryEntry(platforms, entry)
-		})
+// proposePlatform checks an entry against the catalog and proposes it, again if the catalog has changed in between.
+func (s *Service) proposePlatform(
+	ctx context.Context, request *endpoint.Request, entry visit.Entry, expected *feedpb.Revision,
+) (*statepb.Outcome, error) {
+	build := func() ([]*statepb.Operation, error) {
+		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
 		if err != nil {
 			return nil, err
 		}
-		out := result.GetOutcomes()[0]
+		if err := staging.CheckPlatform(platforms, entry); err != nil {
+			return nil, err
+		}
+		checkedAt := feed.FromRevision(state.NewestPlatform(platforms))
+		put := &statepb.PutPlatform{Platform: feed.FromEntry(entry), Expected: expected, Catalog: checkedAt}
+		return []*statepb.Operation{{Operation: &statepb.Operation_PutPlatform{PutPlatform: put}}}, nil
+	}
+	for try := 0; ; try++ {
+		result, err := s.ProposeFor(ctx, request, request.First+try, build)
+		if err != nil {
+			return nil, err
+		}
+		outcome := result.GetOutcomes()[0]
 		// A detail means that the catalog has changed, not the entry.
-		if out.GetRefusal() == statepb.Refusal_REFUSAL_CHANGED && out.GetDetail() != "" && try < endpoint.UpdateTries {
-			continue
-		}
-		return out, state.Refused(out)
-	}
-}
-
-// tryEntry checks that the catalog is valid with the entry in it: edges would refuse it
-// otherwise.
-func tryEntry(platforms []state.Platform, entry visit.Entry) error {
-	taken := map[uint8]bool{}
-	entries := make([]visit.Entry, 0, len(platforms)+1)
-	for _, p := range platforms {
-		e := feed.ToEntry(p.Platform)
-		taken[e.Number] = true
-		if e.ID == entry.ID {
-			entry.Number = e.Number
-			continue
-		}
-		entries = append(entries, e)
-	}
-	for n := visit.FirstAssigned; entry.Number == 0 && n < 256; n++ {
-		if !taken[uint8(n)] {
-			entry.Number = uint8(n)
+		catalogChanged := outcome.GetRefusal() == statepb.Refusal_REFUSAL_CHANGED && outcome.GetDetail() != ""
+		if !catalogChanged || try == endpoint.UpdateTries {
+			return outcome, state.Refused(outcome)
 		}
 	}
-	if entry.Number == 0 {
-		return endpoint.Problem(http.StatusConflict, "there are no platform numbers left; change a retired entry instead")
-	}
-	if _, err := visit.NewCatalog(append(entries, entry)); err != nil {
-		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error(), &huma.ErrorDetail{Location: "body", Message: err.Error()})
-	}
-	return nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
@@ -37,36 +38,40 @@ type promoteFields struct {
 	Chain   *bool         `json:"chain,omitempty" doc:"false: never append the filter to the chain; it runs only where it is bound by name. true: append it. Default: append it when its first version is activated, unless it is bound by name, was removed from the chain, or false was set before."`
 }
 
-// trial returns the fields as they are stored.
+// trial returns the fields as they are stored. Without a canary, that is nil.
 func (c *CanaryFields) trial() (*statepb.Trial, error) {
 	if c == nil {
-		return nil, nil // everywhere
+		return nil, nil
 	}
-	t := &statepb.Trial{
+	trial := &statepb.Trial{
 		Share:       uint32(math.Round(c.Percent * state.FullShare / 100)),
-		MaxFailures: rollout.DefaultMaxFailures, MaxChange: rollout.DefaultMaxChange, MinVisits: rollout.DefaultMinVisits,
+		MaxFailures: rollout.DefaultMaxFailures,
+		MaxChange:   rollout.DefaultMaxChange,
+		MinVisits:   rollout.DefaultMinVisits,
 	}
-	for i, edge := range c.Edges {
-		if edge = strings.TrimSpace(edge); edge == "" || len(edge) > 128 {
-			return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, fmt.Sprintf("canary.edges[%d]", i), edge, "is not the id of an edge; GET /v1/fleet lists the connected edges")
+	for i, given := range c.Edges {
+		edge := strings.TrimSpace(given)
+		if edge == "" || len(edge) > 128 {
+			return nil, endpoint.InvalidField(fmt.Sprintf("canary.edges[%d]", i), edge,
+				"is not the id of an edge; GET /v1/fleet lists the connected edges")
 		}
-		t.Edges = append(t.Edges, edge)
+		trial.Edges = append(trial.Edges, edge)
 	}
-	slices.Sort(t.Edges)
-	t.Edges = slices.Compact(t.Edges)
-	if (len(t.Edges) == 0) == (t.GetShare() == 0) {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "canary", "", "must have either percent or edges")
+	slices.Sort(trial.Edges)
+	trial.Edges = slices.Compact(trial.Edges)
+	if (len(trial.Edges) == 0) == (trial.GetShare() == 0) {
+		return nil, endpoint.InvalidField("canary", "", "must have either percent or edges")
 	}
 	if c.MaxFailures != nil {
-		t.MaxFailures = *c.MaxFailures
+		trial.MaxFailures = *c.MaxFailures
 	}
 	if c.MaxChange != nil {
-		t.MaxChange = *c.MaxChange
+		trial.MaxChange = *c.MaxChange
 	}
 	if c.MinVisits != nil {
-		t.MinVisits = uint32(*c.MinVisits)
+		trial.MinVisits = uint32(*c.MinVisits)
 	}
-	return t, nil
+	return trial, nil
 }
 
 // showTrial is the inverse of trial.
@@ -88,174 +93,119 @@ type promoteInput struct {
 	Body    *promoteFields
 }
 
-func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterOutput, error) {
-	if in.Body == nil {
-		in.Body = &promoteFields{}
-	}
-	body, err := json.Marshal(in.Body)
-	if err != nil {
-		return nil, err
-	}
-	trial, err := in.Body.Canary.trial()
-	if err != nil {
-		return nil, err
-	}
-	expected, err := s.toMove(&in.FilterPath, in.IfMatch)
-	if err != nil {
-		return nil, err
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/filters", in.Name, "promote", in.IfMatch, string(body))
-	version, err := s.toPromote(ctx, in.Name, uint32(in.Body.Version))
-	if err != nil {
-		return nil, err
-	}
-	if version != nil && s.isForAll(trial) && in.Body.Confirm != in.Name {
-		if version.set, err = s.setOf(ctx, version.source); err != nil {
-			return nil, err
-		}
-		forecast := s.startForecast(ctx, in.Name, version, "")
-		defer forecast.stop()
-		if err := s.unsurprising(ctx, in.Name, version, forecast.wait()); err != nil {
-			return nil, err
-		}
-	}
-	return s.filterChange(ctx, r, in.Name, func() (*statepb.Operation, error) {
-		op := &statepb.PromoteFilter{Name: in.Name, Expected: expected, Canary: trial, Version: uint32(in.Body.Version)}
-		if version != nil { // otherwise the state refuses the operation
-			op.Version = cmp.Or(op.Version, version.number) // that was checked, even if another has been pushed since
-			chain := in.Body.Chain
-			op.Placing = &statepb.Placing{Named: chain != nil && !*chain, Append: chain != nil && *chain}
-			if err := s.place(ctx, in.Name, version.manifest, op.Placing); err != nil {
-				return nil, err
-			}
-		}
-		return &statepb.Operation{Operation: &statepb.Operation_PromoteFilter{PromoteFilter: op}}, nil
-	})
-}
-
-// isForAll reports whether a canary leaves the active version no visits to be compared with, so that
-// nothing would halt it; nil: there is no canary.
-func (s *Service) isForAll(canary *statepb.Trial) bool {
-	return canary == nil || canary.GetShare() == state.FullShare || len(canary.GetEdges()) > 0 &&
-		!slices.ContainsFunc(s.Backend.Edges(), func(e feed.Edge) bool { return !slices.Contains(canary.GetEdges(), e.ID) })
-}
-
-// toPromote returns the version that would be promoted, nil when there is none. Number 0 is the canary,
-// else the staged one.
-func (s *Service) toPromote(ctx context.Context, name string, number uint32) (p *pushed, err error) {
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		f, ok, err := state.GetFilter(r, name)
-		if err != nil || !ok {
-			return err
-		}
-		if number == 0 {
-			number = state.ToPromote(f.Filter)
-		}
-		versions, err := state.Versions(r, name)
-		if err != nil {
-			return err
-		}
-		for _, v := range versions {
-			if v.GetNumber() == number {
-				p, err = storedVersion(r, v)
-			}
-		}
-		if err != nil || p == nil {
-			return err
-		}
-		version, err := state.ClusterVersion(r)
-		if version < state.FilterReturnVersion {
-			p.number = 0 // older nodes only know how to promote the canary or the staged version
-		}
-		return err
-	})
-	return p, err
-}
-
-// setOf compiles the source of a stored rule set again; nil for a module, or if the catalog has changed too much since.
-func (s *Service) setOf(ctx context.Context, source []byte) (*rollout.RuleSet, error) {
-	if source == nil {
-		return nil, nil
-	}
-	known, err := s.readCatalog(ctx)
-	if err != nil {
-		return nil, err
-	}
-	set, err := rollout.Compile(source, known)
-	if err != nil {
-		return nil, nil //nolint:nilerr // the stored module still runs
-	}
-	return set, nil
-}
-
-// storedVersion returns a stored version as it was pushed.
-func storedVersion(r raftstore.Reader, v *statepb.FilterVersion) (*pushed, error) {
-	p := &pushed{number: v.GetNumber(), manifest: v.GetManifest(), memory: v.GetMemory(), needs: abi.AllFacts}
-	if len(p.manifest) > 0 {
-		manifest := &abi.Manifest{}
-		if err := json.Unmarshal(p.manifest, manifest); err != nil {
-			return nil, fmt.Errorf("manifest of version %d: %w", v.GetNumber(), err)
-		}
-		p.needs = manifest.Facts()
-	}
-	var err error
-	if len(v.GetSourceHash()) > 0 {
-		if p.source, err = state.Module(r, v.GetSourceHash()); err != nil {
-			return nil, err
-		}
-	}
-	p.module, err = state.Module(r, v.GetHash())
-	return p, err
-}
-
 type rollbackInput struct {
 	FilterPath
 	endpoint.WriteInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the filter's current ETag."`
 }
 
-func (s *Service) rollbackFilter(ctx context.Context, in *rollbackInput) (*filterOutput, error) {
-	expected, err := s.toMove(&in.FilterPath, in.IfMatch)
+func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterOutput, error) {
+	fields := cmp.Or(in.Body, &promoteFields{})
+	sent, err := json.Marshal(fields)
 	if err != nil {
 		return nil, err
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/filters", in.Name, "rollback", in.IfMatch)
-	return s.filterChange(ctx, r, in.Name, func() (*statepb.Operation, error) {
-		return &statepb.Operation{Operation: &statepb.Operation_RollbackFilter{
-			RollbackFilter: &statepb.RollbackFilter{Name: in.Name, Expected: expected},
-		}}, nil
+	canary, err := fields.Canary.trial()
+	if err != nil {
+		return nil, err
+	}
+	expected, err := expectedRevision(in.Name, in.IfMatch)
+	if err != nil {
+		return nil, err
+	}
+	candidate, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*staging.Candidate, error) {
+		return staging.ToPromote(r, in.Name, uint32(fields.Version))
 	})
+	if err != nil {
+		return nil, err
+	}
+	if candidate != nil && s.stage.IsForAll(canary) && fields.Confirm != in.Name {
+		if err := s.checkImpactOfStored(ctx, candidate); err != nil {
+			return nil, err
+		}
+	}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"POST /v1/filters", in.Name, "promote", in.IfMatch, string(sent))
+	result, body, err := s.changeFilter(ctx, request, in.Name, func() (_ *statepb.Operation, err error) {
+		promote := &statepb.PromoteFilter{
+			Name: in.Name, Expected: expected, Canary: canary, Version: uint32(fields.Version),
+		}
+		if candidate != nil { // Without one, the state refuses the operation.
+			// It is the version that was checked, even if another has been pushed since.
+			promote.Version = cmp.Or(promote.Version, candidate.Number)
+			promote.Placing = fields.placing()
+			err = s.place(ctx, candidate, promote.Placing)
+		}
+		return &statepb.Operation{Operation: &statepb.Operation_PromoteFilter{PromoteFilter: promote}}, err
+	})
+	return endpoint.Answer(result, body), err
 }
 
-func (*Service) toMove(in *FilterPath, header string) (*feedpb.Revision, error) {
-	if !abi.ValidName(in.Name) {
+func (f *promoteFields) placing() *statepb.Placing {
+	if f.Chain == nil {
+		return &statepb.Placing{}
+	}
+	return &statepb.Placing{Append: *f.Chain, Named: !*f.Chain}
+}
+
+// checkImpactOfStored refuses to put a stored version in force for all visits if that is probably a mistake.
+func (s *Service) checkImpactOfStored(ctx context.Context, candidate *staging.Candidate) error {
+	if err := s.stage.Recompile(ctx, candidate); err != nil {
+		return err
+	}
+	var forecast *staging.PendingForecast
+	if s.stage.CanForecast() {
+		forecast = s.stage.StartForecast(ctx, candidate)
+		defer forecast.Stop()
+	}
+	return s.stage.CheckImpact(ctx, candidate, forecast.Wait())
+}
+
+func (s *Service) rollbackFilter(ctx context.Context, in *rollbackInput) (*filterOutput, error) {
+	expected, err := expectedRevision(in.Name, in.IfMatch)
+	if err != nil {
+		return nil, err
+	}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/filters", in.Name, "rollback", in.IfMatch)
+	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
+		rollback := &statepb.RollbackFilter{Name: in.Name, Expected: expected}
+		return &statepb.Operation{Operation: &statepb.Operation_RollbackFilter{RollbackFilter: rollback}}, nil
+	})
+	return endpoint.Answer(result, body), err
+}
+
+// expectedRevision returns the revision in the If-Match of a request about a filter whose name may be any text.
+func expectedRevision(name, ifMatch string) (*feedpb.Revision, error) {
+	if !abi.ValidName(name) {
 		return nil, endpoint.Problem(http.StatusNotFound, "there is no such filter")
 	}
-	return endpoint.IfMatch(header)
+	return endpoint.IfMatch(ifMatch)
 }
 
-// filterChange proposes a change of a filter. It retries when the chain has changed in between, or
-// uploaded chunks have expired.
-func (s *Service) filterChange(ctx context.Context, r *endpoint.Request, name string, build func() (*statepb.Operation, error)) (*filterOutput, error) {
+// changeFilter proposes a change of a filter, and returns the filter as it is then. It tries again when the chain has
+// changed in between, or uploaded chunks have expired.
+func (s *Service) changeFilter(
+	ctx context.Context, request *endpoint.Request, name string, build func() (*statepb.Operation, error),
+) (endpoint.ChangeResult, filterBody, error) {
 	for try := 0; ; try++ {
-		result, err := s.ProposeFor(ctx, r, try, func() ([]*statepb.Operation, error) {
-			op, err := build()
-			return []*statepb.Operation{op}, err
+		result, err := s.ProposeFor(ctx, request, try, func() ([]*statepb.Operation, error) {
+			operation, err := build()
+			return []*statepb.Operation{operation}, err
 		})
 		if err != nil {
-			return nil, err
+			return endpoint.ChangeResult{}, filterBody{}, err
 		}
-		out := result.GetOutcomes()[0]
-		stale := out.GetRefusal() == statepb.Refusal_REFUSAL_CHANGED && out.GetDetail() == "chain" ||
-			out.GetRefusal() == statepb.Refusal_REFUSAL_UNKNOWN_MODULE
-		if stale && try < endpoint.UpdateTries {
+		outcome := result.GetOutcomes()[0]
+		chainChanged := outcome.GetRefusal() == statepb.Refusal_REFUSAL_CHANGED && outcome.GetDetail() == "chain"
+		chunksExpired := outcome.GetRefusal() == statepb.Refusal_REFUSAL_UNKNOWN_MODULE
+		if (chainChanged || chunksExpired) && try < endpoint.UpdateTries {
 			continue
 		}
-		if err := state.Refused(out); err != nil {
-			return nil, err
+		if err := state.Refused(outcome); err != nil {
+			return endpoint.ChangeResult{}, filterBody{}, err
 		}
-		w := s.Finish(ctx, r, feed.ToRevision(out.GetRevision()))
+		finished := s.Finish(ctx, request, feed.ToRevision(outcome.GetRevision()))
 		body, err := s.readFilter(ctx, name)
-		return endpoint.Answer(w, body), err
+		return finished, body, err
 	}
 }

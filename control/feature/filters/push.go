@@ -1,28 +1,22 @@
 package filters
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"mime"
 	"net/http"
 	"strconv"
 
-	"github.com/danielgtaylor/huma/v2"
-
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
-	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
-	"suodi/wasm/meter"
-	"suodi/wasm/rules"
 )
 
 // maxInline is the largest total size of a module, its source and its manifest, in bytes, that is
@@ -42,195 +36,143 @@ type pushFilterInput struct {
 	RawBody     []byte
 }
 
-// pushed is a version that has passed all checks and can be staged.
-type pushed struct {
-	number         uint32              // of a stored version
-	module, source []byte              // the source of a rule set
-	manifest       []byte              // JSON; empty for a module without one
-	memory         uint32              // pages that one instance takes
-	warnings       []*huma.ErrorDetail // of a rule set
-	needs          abi.Facts
-	set            *rollout.RuleSet // nil: a module
+// Values of a push's parameters.
+const (
+	promoteAll     = "all"
+	promoteCanary  = "canary"
+	neverForecast  = "0"
+	alwaysForecast = "1"
+	// defaultPercent is a canary's share of the visits.
+	defaultPercent = 5
+)
+
+// check refuses parameters that do not go together.
+func (in *pushFilterInput) check() error {
+	switch {
+	case in.Percent != 0 && in.Promote != promoteCanary:
+		return endpoint.Problem(http.StatusUnprocessableEntity,
+			"percent is the share of visits for a canary; use it only with promote=canary")
+	case in.Chain != "" && in.Promote == "":
+		return endpoint.Problem(http.StatusUnprocessableEntity,
+			"chain says where a promoted filter runs; use it with promote, or send it to POST /v1/filters/{name}/promote")
+	case in.Confirm != "" && in.Promote == "":
+		return endpoint.Problem(http.StatusUnprocessableEntity, "confirm can only be used with promote")
+	}
+	return nil
+}
+
+func (in *pushFilterInput) percent() float64 { return cmp.Or(in.Percent, defaultPercent) }
+
+// needsImpactCheck reports whether the version is put in force for all visits, and nobody has confirmed that.
+func (in *pushFilterInput) needsImpactCheck() bool {
+	isForAll := in.Promote == promoteAll || in.Promote == promoteCanary && in.Percent == 100
+	return isForAll && in.Confirm != in.Name
 }
 
 func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoint.Created[filterBody], error) {
 	if !abi.ValidName(in.Name) {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf("filter name %q: must be lower-case letters, digits, - and _, starting with a letter, at most 63 characters", in.Name))
+		return nil, endpoint.Problem(http.StatusUnprocessableEntity, fmt.Sprintf(
+			"filter name %q: must be lower-case letters, digits, - and _, starting with a letter, at most 63 characters",
+			in.Name))
 	}
 	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
-	switch {
-	case in.Percent != 0 && in.Promote != "canary":
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "percent is the share of visits for a canary; use it only with promote=canary")
-	case in.Chain != "" && in.Promote == "":
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "chain says where a promoted filter runs; use it with promote, or send it to POST /v1/filters/{name}/promote")
-	case in.Confirm != "" && in.Promote == "":
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "confirm can only be used with promote")
-	case in.Percent == 0:
-		in.Percent = 5
+	if err := in.check(); err != nil {
+		return nil, err
 	}
-	guarded := (in.Promote == "all" || in.Promote == "canary" && in.Percent == 100) && in.Confirm != in.Name
-	p, err := s.admit(ctx, in)
+	candidate, err := s.admit(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	wanted := in.Forecast
-	if guarded && wanted == "0" {
-		wanted = "" // for the check, not for the answer
+	var forecast *staging.PendingForecast
+	isOfUse := in.Forecast != neverForecast || in.needsImpactCheck()
+	if in.Forecast == alwaysForecast || isOfUse && s.stage.CanForecast() {
+		forecast = s.stage.StartForecast(ctx, candidate)
+		defer forecast.Stop()
 	}
-	forecast := s.startForecast(ctx, in.Name, p, wanted)
-	defer forecast.stop()
-	if guarded {
-		if err := s.unsurprising(ctx, in.Name, p, forecast.wait()); err != nil {
+	if in.needsImpactCheck() {
+		if err := s.stage.CheckImpact(ctx, candidate, forecast.Wait()); err != nil {
 			return nil, err
 		}
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
-		fmt.Sprint(in.Percent), in.Chain, in.IfMatch, string(in.RawBody))
-	out, err := s.filterChange(ctx, r, in.Name, func() (*statepb.Operation, error) {
-		stage := &statepb.StageFilter{Name: in.Name, Source: p.source, Manifest: p.manifest, Memory: p.memory, Promote: in.Promote != "", Expected: expected}
-		if len(p.module)+len(p.source)+len(p.manifest) <= maxInline {
-			stage.Module = p.module
-		} else if err := s.unchanged(ctx, in.Name, expected); err != nil {
-			return nil, err
-		} else if stage.ModuleHash, err = s.upload(ctx, p.module); err != nil {
-			return nil, err
-		}
-		if in.Promote != "" {
-			stage.Placing = &statepb.Placing{Named: in.Chain == "no", Append: in.Chain == "yes"}
-			if err := s.place(ctx, in.Name, p.manifest, stage.Placing); err != nil {
-				return nil, err
-			}
-		}
-		if in.Promote == "canary" {
-			if stage.Canary, err = (&CanaryFields{Percent: in.Percent}).trial(); err != nil {
-				return nil, err
-			}
-		}
-		return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: stage}}, nil
+	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
+		fmt.Sprint(in.percent()), in.Chain, in.IfMatch, string(in.RawBody))
+	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
+		return s.stageOperation(ctx, in, candidate, expected)
 	})
 	if err != nil {
 		return nil, err
 	}
-	out.Body.Warnings = endpoint.MistakesToReader(ctx, p.warnings)
-	if in.Forecast != "0" {
-		out.Body.Forecast = forecast.wait()
+	body.Warnings = endpoint.MistakesToReader(ctx, showRemarks(candidate.Warnings))
+	if in.Forecast != neverForecast {
+		body.Forecast = forecast.Wait()
 	}
-	w := endpoint.ChangeResult{Status: out.Status, ETag: out.ETag, Behind: out.Behind}
-	return endpoint.AnswerCreated(w, out.Body, "filters", in.Name, "versions", strconv.Itoa(out.Body.Newest)), nil
+	return endpoint.AnswerCreated(result, body, "filters", in.Name, "versions", strconv.Itoa(body.Newest)), nil
 }
 
-// admit compiles a rule set, or takes a module as uploaded, and validates it as edges do.
-func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*pushed, error) {
-	p := &pushed{}
-	var options meter.Options
-	switch kind, _, _ := mime.ParseMediaType(in.ContentType); kind {
+// admit returns the version in a request's body, which is a rule set or a module.
+func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*staging.Candidate, error) {
+	mediaType, _, _ := mime.ParseMediaType(in.ContentType) // One that cannot be parsed is unknown.
+	switch mediaType {
 	case "application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml":
-		if len(in.RawBody) > rules.MaxSource {
-			return nil, endpoint.Problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the rule set is %d bytes long; the limit is %d", len(in.RawBody), rules.MaxSource))
-		}
-		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
-		if err != nil {
-			return nil, err
-		}
-		if p.set, err = compile(ctx, in.Name, in.RawBody, platforms); err != nil {
-			return nil, err
-		}
-		p.module, p.source, p.warnings = p.set.Module.Wasm, in.RawBody, mistakeDetails(p.set.Module.Warnings)
+		return s.stage.AdmitRules(ctx, in.Name, in.RawBody)
 	case "application/wasm":
-		p.module = in.RawBody
-		options.Limits.Weight = meter.UploadWeight
-	default:
-		return nil, endpoint.Problem(http.StatusUnsupportedMediaType,
-			fmt.Sprintf("Content-Type is %q; send a rule set as application/yaml or a module as application/wasm", in.ContentType))
+		return s.stage.AdmitModule(ctx, in.Name, in.RawBody)
 	}
-	module, err := meter.Admit(p.module, options)
-	if err != nil {
-		return nil, admitProblem(err)
+	return nil, endpoint.Problem(http.StatusUnsupportedMediaType, fmt.Sprintf(
+		"Content-Type is %q; send a rule set as application/yaml or a module as application/wasm", in.ContentType))
+}
+
+// stageOperation returns the operation that stores a candidate as a push asks. It uploads a large module first.
+func (s *Service) stageOperation(
+	ctx context.Context, in *pushFilterInput, candidate *staging.Candidate, expected *feedpb.Revision,
+) (_ *statepb.Operation, err error) {
+	stage := &statepb.StageFilter{
+		Name:     in.Name,
+		Source:   candidate.Source,
+		Manifest: candidate.Manifest,
+		Memory:   candidate.Memory,
+		Promote:  in.Promote != "",
+		Expected: expected,
 	}
-	// This also runs it on an empty visit when it is loaded, as edges do.
-	if _, err := s.runner.Run(ctx, p.module, nil, nil); err != nil {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the module fails its first test: "+err.Error())
+	if len(candidate.Module)+len(candidate.Source)+len(candidate.Manifest) <= maxInline {
+		stage.Module = candidate.Module
+	} else {
+		stage.ModuleHash, err = s.upload(ctx, candidate, expected)
 	}
-	p.memory = rollout.Memory(module)
-	p.needs = abi.AllFacts
-	if !module.HasManifest {
-		return p, nil
+	if err == nil && stage.Promote {
+		stage.Placing = &statepb.Placing{Named: in.Chain == "no", Append: in.Chain == "yes"}
+		err = s.place(ctx, candidate, stage.Placing)
 	}
-	if module.Manifest.Name != in.Name {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity,
-			fmt.Sprintf("the module's manifest names it %q, but it was pushed as %q; use the same name in both places", module.Manifest.Name, in.Name))
+	if err == nil && in.Promote == promoteCanary {
+		stage.Canary, err = (&CanaryFields{Percent: in.percent()}).trial()
 	}
-	p.needs = module.Manifest.Facts()
-	missing, err := s.listWarnings(ctx, p.source, module.Manifest.Asked())
-	if err != nil {
+	return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: stage}}, err
+}
+
+func (s *Service) place(ctx context.Context, candidate *staging.Candidate, placing *statepb.Placing) error {
+	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return staging.Place(r, candidate, placing) })
+}
+
+// upload stores a candidate's module in chunks, ahead of the command that refers to it by the returned hash. Chunks
+// that are stored already are skipped.
+func (s *Service) upload(ctx context.Context, candidate *staging.Candidate, expected *feedpb.Revision) ([]byte, error) {
+	if err := s.checkUnchanged(ctx, candidate.Name, expected); err != nil {
 		return nil, err
 	}
-	p.warnings = append(append(p.warnings, missing...), s.unknownWarnings(ctx, p.source, module.Manifest.Facts())...)
-	if p.manifest, err = json.Marshal(module.Manifest); err != nil {
-		return nil, fmt.Errorf("encode manifest: %w", err)
+	module := candidate.Module
+	if len(module) > state.MaxUpload {
+		return nil, endpoint.Problem(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("the module is %d bytes long; the limit is %d", len(module), state.MaxUpload))
 	}
-	return p, nil
-}
-
-// placeInModule is the location of an error in a module.
-type placeInModule struct {
-	Section  string `json:"section"`
-	Offset   int    `json:"offset"`
-	Function *int   `json:"function,omitempty"`
-}
-
-// admitProblem reports why a module is not admitted, and where.
-func admitProblem(err error) *huma.ErrorModel {
-	model := endpoint.Problem(http.StatusUnprocessableEntity, "the module was refused: "+err.Error())
-	var wrong *meter.Error
-	if errors.As(err, &wrong) {
-		at := placeInModule{Section: wrong.Section, Offset: wrong.Offset}
-		if wrong.Function >= 0 {
-			at.Function = &wrong.Function
-		}
-		model.Errors = append(model.Errors, &huma.ErrorDetail{
-			Location: fmt.Sprintf("body:%#x", wrong.Offset), Message: wrong.Message, Value: endpoint.Finding{Found: at},
-		})
-	}
-	return model
-}
-
-// unchanged refuses a push for another revision of the filter before anything is uploaded. The
-// state checks the revision again.
-func (s *Service) unchanged(ctx context.Context, name string, expected *feedpb.Revision) error {
-	if expected == nil {
-		return nil
-	}
-	var f state.Filter
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		f, _, err = state.GetFilter(r, name)
-		return err
-	})
-	switch {
-	case err != nil:
-		return err
-	case f.Revision != feed.ToRevision(expected):
-		return state.Refused(&statepb.Outcome{Refusal: statepb.Refusal_REFUSAL_CHANGED})
-	}
-	return nil
-}
-
-// upload stores content in chunks, ahead of the command that refers to it by the returned
-// hash. Chunks that are stored already are skipped.
-func (s *Service) upload(ctx context.Context, whole []byte) ([]byte, error) {
-	if len(whole) > state.MaxUpload {
-		return nil, endpoint.Problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the module is %d bytes long; the limit is %d", len(whole), state.MaxUpload))
-	}
-	hash := sha256.Sum256(whole)
-	for at := 0; at < len(whole); at += state.MaxChunk {
-		result, err := s.Backend.Propose(ctx, &statepb.Command{Actor: endpoint.Actor(ctx), Operations: []*statepb.Operation{
-			{Operation: &statepb.Operation_PutChunk{PutChunk: &statepb.PutChunk{
-				Hash: hash[:], Size: uint32(len(whole)), Offset: uint32(at), Data: whole[at:min(at+state.MaxChunk, len(whole))],
-			}}},
-		}})
+	hash := sha256.Sum256(module)
+	for offset := 0; offset < len(module); offset += state.MaxChunk {
+		data := module[offset:min(offset+state.MaxChunk, len(module))]
+		chunk := &statepb.PutChunk{Hash: hash[:], Size: uint32(len(module)), Offset: uint32(offset), Data: data}
+		operations := []*statepb.Operation{{Operation: &statepb.Operation_PutChunk{PutChunk: chunk}}}
+		result, err := s.Backend.Propose(ctx, &statepb.Command{Actor: endpoint.Actor(ctx), Operations: operations})
 		if err != nil {
 			return nil, err
 		}
@@ -241,53 +183,17 @@ func (s *Service) upload(ctx context.Context, whole []byte) ([]byte, error) {
 	return hash[:], nil
 }
 
-// place sets the parameters that a version with this manifest gets in the chain: the filter's
-// current ones, completed with the version's defaults. A filter that requires parameters and
-// has none in the chain runs only where it is bound by name.
-func (s *Service) place(ctx context.Context, name string, manifest []byte, placing *statepb.Placing) error {
-	var chain state.Chain
-	var f state.Filter
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		if chain, err = state.GetChain(r); err != nil {
+// checkUnchanged refuses a push for another revision of the filter before anything is uploaded. The state checks the
+// revision again.
+func (s *Service) checkUnchanged(ctx context.Context, name string, expected *feedpb.Revision) error {
+	if expected == nil {
+		return nil
+	}
+	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		filter, _, err := state.GetFilter(r, name)
+		if err != nil || filter.Revision == feed.ToRevision(expected) {
 			return err
 		}
-		f, _, err = state.GetFilter(r, name)
-		return err
+		return &state.RefusedError{Refusal: statepb.Refusal_REFUSAL_CHANGED}
 	})
-	if err != nil {
-		return err
-	}
-	params, err := catalog.DeclaredParams(manifest, f.GetSecrets())
-	if err != nil {
-		return err
-	}
-	placing.Chain = feed.FromRevision(chain.Revision)
-	place := chain.Place(name)
-	placing.Params, err = catalog.CompleteParams(params, place.GetParams())
-	var one *abi.ParamError
-	switch {
-	case err == nil:
-	case place == nil && !placing.GetAppend() && errors.As(err, &one):
-		placing.Params, placing.Lacking = nil, true
-	case place == nil:
-		return endpoint.Problem(http.StatusConflict,
-			"the filter cannot be appended to the chain without its required parameters ("+err.Error()+"); use PUT /v1/chain with the filter and its params")
-	case errors.As(err, &one) && gives(place.GetParams(), one.Name):
-		return endpoint.Problem(http.StatusConflict,
-			"the filter's parameters in the chain do not fit this version ("+err.Error()+"); rename parameters whose type has changed, or remove the filter from the chain with PUT /v1/chain while you promote it")
-	default:
-		return endpoint.Problem(http.StatusConflict,
-			"the filter's parameters in the chain do not fit this version ("+err.Error()+"); correct them with PUT /v1/chain, then promote it")
-	}
-	return nil
-}
-
-// gives reports whether stored parameters contain the one with this name.
-func gives(stored []byte, name string) bool {
-	values := map[string]json.RawMessage{}
-	if len(stored) > 0 && json.Unmarshal(stored, &values) != nil {
-		return false
-	}
-	_, ok := values[name]
-	return ok
 }

@@ -1,6 +1,7 @@
 package filters
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -12,6 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/staging"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -56,14 +58,7 @@ func (s *Service) registerVersions(to *endpoint.Operations) {
 	endpoint.Register(to, endpoint.Operation(
 		"get-filter-version", "GET /v1/filters/{name}/versions/{version}", "filters",
 		"Show a version of a filter",
-	),
-		func(ctx context.Context, in *VersionPath) (*endpoint.Output[versionBody], error) {
-			v, err := s.readVersion(ctx, in.Name, in.Number)
-			if err != nil {
-				return nil, err
-			}
-			return &endpoint.Output[versionBody]{Status: http.StatusOK, Body: v.show()}, nil
-		})
+	), s.getVersion)
 	source := endpoint.Operation(
 		"get-filter-source", "GET /v1/filters/{name}/versions/{version}/source", "filters",
 		"Show the rule set of a version",
@@ -74,7 +69,8 @@ func (s *Service) registerVersions(to *endpoint.Operations) {
 		"diff-filter", "GET /v1/filters/{name}/diff", "filters",
 		"Compare two versions of a filter",
 	)
-	compare.Responses = endpoint.TextOf("A unified diff of the rule sets, or of the manifests of modules. Empty: there are no differences.", "text/plain")
+	compare.Responses = endpoint.TextOf(
+		"A unified diff of the rule sets, or of the manifests of modules. Empty: there are no differences.", "text/plain")
 	endpoint.Register(to, compare, s.diffVersions)
 }
 
@@ -88,10 +84,9 @@ func (s *Service) listVersions(ctx context.Context, in *FilterPath) (*listVersio
 		}
 		for _, v := range versions {
 			shown := &version{FilterVersion: v}
-			if len(v.GetSourceHash()) > 0 {
-				if shown.source, err = state.Module(r, v.GetSourceHash()); err != nil {
-					return err
-				}
+			shown.source, err = staging.SourceOf(r, v)
+			if err != nil {
+				return err
 			}
 			if len(shown.source) > maxListedSource {
 				shown.source = nil
@@ -109,13 +104,6 @@ func (s *Service) listVersions(ctx context.Context, in *FilterPath) (*listVersio
 	return out, nil
 }
 
-func showVersion(v *statepb.FilterVersion) versionBody {
-	return versionBody{
-		Number: int(v.GetNumber()), Hash: hex.EncodeToString(v.GetHash()), Size: int(v.GetSize()),
-		PushedAt: time.Unix(0, v.GetPushedAt()).UTC(), PushedBy: v.GetPushedBy(), Manifest: v.GetManifest(),
-	}
-}
-
 // version is a version with its source.
 type version struct {
 	*statepb.FilterVersion
@@ -123,9 +111,15 @@ type version struct {
 }
 
 func (v *version) show() versionBody {
-	body := showVersion(v.FilterVersion)
-	body.Source = strings.ToValidUTF8(string(v.source), "\uFFFD")
-	return body
+	return versionBody{
+		Number:   int(v.GetNumber()),
+		Hash:     hex.EncodeToString(v.GetHash()),
+		Size:     int(v.GetSize()),
+		PushedAt: endpoint.Time(v.GetPushedAt()),
+		PushedBy: v.GetPushedBy(),
+		Manifest: v.GetManifest(),
+		Source:   strings.ToValidUTF8(string(v.source), "\uFFFD"),
+	}
 }
 
 // text returns the text that versions are compared by.
@@ -148,28 +142,27 @@ func (v *version) text() ([]byte, error) {
 }
 
 func (s *Service) readVersion(ctx context.Context, name string, number int) (*version, error) {
-	v := &version{}
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		versions, err := state.Versions(r, name)
-		for _, other := range versions {
-			if int(other.GetNumber()) == number {
-				v.FilterVersion = other
-			}
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*version, error) {
+		stored, err := staging.FindVersion(r, name, uint32(number))
+		if err != nil {
+			return nil, err
 		}
-		if err != nil || v.FilterVersion == nil || len(v.GetSourceHash()) == 0 {
-			return err
+		if stored == nil {
+			return nil, endpoint.Problem(http.StatusNotFound, fmt.Sprintf(
+				"version %d of filter %s does not exist or is no longer kept; GET /v1/filters/%s/versions lists the versions",
+				number, name, name))
 		}
-		v.source, err = state.Module(r, v.GetSourceHash())
-		return err
+		source, err := staging.SourceOf(r, stored)
+		return &version{FilterVersion: stored, source: source}, err
 	})
+}
+
+func (s *Service) getVersion(ctx context.Context, in *VersionPath) (*endpoint.Output[versionBody], error) {
+	v, err := s.readVersion(ctx, in.Name, in.Number)
 	if err != nil {
 		return nil, err
 	}
-	if v.FilterVersion == nil {
-		return nil, endpoint.Problem(http.StatusNotFound,
-			fmt.Sprintf("version %d of filter %s does not exist or is no longer kept; GET /v1/filters/%s/versions lists the versions", number, name, name))
-	}
-	return v, nil
+	return &endpoint.Output[versionBody]{Status: http.StatusOK, Body: v.show()}, nil
 }
 
 func (s *Service) getSource(ctx context.Context, in *VersionPath) (*text, error) {
@@ -178,7 +171,8 @@ func (s *Service) getSource(ctx context.Context, in *VersionPath) (*text, error)
 		return nil, err
 	}
 	if len(v.source) == 0 {
-		return nil, endpoint.Problem(http.StatusNotFound, fmt.Sprintf("version %d of filter %s was pushed as a module; its source was not uploaded", in.Number, in.Name))
+		return nil, endpoint.Problem(http.StatusNotFound, fmt.Sprintf(
+			"version %d of filter %s was pushed as a module; its source was not uploaded", in.Number, in.Name))
 	}
 	return &text{ContentType: "application/yaml", Body: v.source}, nil
 }
@@ -190,29 +184,31 @@ type diffInput struct {
 }
 
 func (s *Service) diffVersions(ctx context.Context, in *diffInput) (*text, error) {
-	f, err := s.readFilter(ctx, in.Name)
+	filter, err := s.readFilter(ctx, in.Name)
 	if err != nil {
 		return nil, err
 	}
-	from, to := in.From, in.To
+	from, to := cmp.Or(in.From, filter.Current), cmp.Or(in.To, filter.Newest)
 	if from == 0 {
-		from = f.Current
+		return nil, endpoint.Problem(http.StatusConflict,
+			"no version of filter "+in.Name+" is active; specify the version to compare from with ?from=")
 	}
-	if to == 0 {
-		to = f.Newest
+	before, err := s.comparedText(ctx, in.Name, from)
+	if err != nil {
+		return nil, err
 	}
-	if from == 0 {
-		return nil, endpoint.Problem(http.StatusConflict, "no version of filter "+in.Name+" is active; specify the version to compare from with ?from=")
+	after, err := s.comparedText(ctx, in.Name, to)
+	if err != nil {
+		return nil, err
 	}
-	var texts [2][]byte
-	for i, number := range [2]int{from, to} {
-		v, err := s.readVersion(ctx, in.Name, number)
-		if err != nil {
-			return nil, err
-		}
-		if texts[i], err = v.text(); err != nil {
-			return nil, err
-		}
+	changes := diff.Diff(versionName(in.Name, from), before, versionName(in.Name, to), after)
+	return &text{ContentType: "text/plain; charset=utf-8", Body: changes}, nil
+}
+
+func (s *Service) comparedText(ctx context.Context, name string, number int) ([]byte, error) {
+	v, err := s.readVersion(ctx, name, number)
+	if err != nil {
+		return nil, err
 	}
-	return &text{ContentType: "text/plain; charset=utf-8", Body: diff.Diff(versionName(in.Name, from), texts[0], versionName(in.Name, to), texts[1])}, nil
+	return v.text()
 }

@@ -1,0 +1,198 @@
+package staging
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"suodi/control/feature/filters/namedlist"
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/state"
+	"suodi/control/state/statepb"
+	"suodi/raftstore"
+	"suodi/wasm/abi"
+	"suodi/wasm/meter"
+	"suodi/wasm/rules"
+)
+
+// Candidate is a version of a filter that has been admitted, and may be put in force.
+type Candidate struct {
+	Name string
+	// Number is that of a stored version; 0 leaves it to the state which one is meant.
+	Number uint32
+	Module []byte
+	// Source and Rules are nil for a module that was uploaded as such.
+	Source []byte
+	Rules  *rollout.RuleSet
+	// Manifest is JSON. It is empty for a module without one.
+	Manifest []byte
+	// Memory is how many pages one instance takes.
+	Memory   uint32
+	Warnings []Remark
+
+	needs abi.Facts
+}
+
+// Asks returns the lists, headers and cookies that the candidate asks for.
+func (c *Candidate) Asks() []abi.Ask { return namedlist.ManifestOf(c.Manifest).Asked() }
+
+// AdmitRules compiles a filter's rule set, runs its tests, and checks the result as edges do.
+func (s *Stage) AdmitRules(ctx context.Context, name string, source []byte) (*Candidate, error) {
+	if len(source) > rules.MaxSource {
+		return nil, refuse(TooLarge,
+			fmt.Sprintf("the rule set is %d bytes long; the limit is %d", len(source), rules.MaxSource))
+	}
+	platforms, err := latest(ctx, s, Platforms)
+	if err != nil {
+		return nil, err
+	}
+	set, err := rollout.Compile(source, platforms)
+	if err != nil {
+		return nil, refuseRules(err)
+	}
+	if set.Name != name {
+		return nil, refuse(Invalid, fmt.Sprintf(
+			"the rule set is named %q, but was pushed as %q; use the same name in both places", set.Name, name))
+	}
+	if err := runTests(ctx, set); err != nil {
+		return nil, err
+	}
+	candidate := &Candidate{
+		Name: name, Module: set.Module.Wasm, Source: source, Rules: set, Warnings: remarksOn(set.Module.Warnings),
+	}
+	return candidate, s.admit(ctx, candidate, meter.Options{})
+}
+
+// runTests refuses a rule set that fails the tests in it.
+func runTests(ctx context.Context, set *rollout.RuleSet) error {
+	failures, err := set.Test(ctx)
+	if err != nil {
+		return refuseRules(err)
+	}
+	if len(failures) == 0 {
+		return nil
+	}
+	refusal := refuse(Invalid, "the rule set fails its own tests")
+	for _, failure := range failures {
+		refusal.Reason += "; " + failure.String()
+		refusal.Remarks = append(refusal.Remarks, Remark{
+			Place:   strconv.Itoa(failure.Line),
+			Message: fmt.Sprintf("test %q: expected %s, got %s", failure.Name, failure.Want, failure.Got),
+		})
+	}
+	return refusal
+}
+
+// AdmitModule checks a filter's uploaded module as edges do.
+func (s *Stage) AdmitModule(ctx context.Context, name string, module []byte) (*Candidate, error) {
+	var options meter.Options
+	options.Limits.Weight = meter.UploadWeight
+	candidate := &Candidate{Name: name, Module: module}
+	return candidate, s.admit(ctx, candidate, options)
+}
+
+// admit checks a candidate's module, and completes the candidate with what that says of itself.
+func (s *Stage) admit(ctx context.Context, candidate *Candidate, options meter.Options) error {
+	module, err := meter.Admit(candidate.Module, options)
+	if err != nil {
+		return refuseModule(err)
+	}
+	// Loading it runs it on an empty visit, as on an edge.
+	if _, err := s.Runner.Run(ctx, candidate.Module, nil, nil); err != nil {
+		return refuse(Invalid, "the module fails its first test: "+err.Error())
+	}
+	candidate.Memory = rollout.Memory(module)
+	candidate.needs = abi.AllFacts
+	if !module.HasManifest {
+		return nil
+	}
+	manifest := module.Manifest
+	if manifest.Name != candidate.Name {
+		return refuse(Invalid, fmt.Sprintf(
+			"the module's manifest names it %q, but it was pushed as %q; use the same name in both places",
+			manifest.Name, candidate.Name))
+	}
+	candidate.needs = manifest.Facts()
+	candidate.Manifest, err = json.Marshal(manifest)
+	if err != nil {
+		return fmt.Errorf("encode manifest: %w", err)
+	}
+	aboutLists, err := s.warnOfLists(ctx, candidate)
+	candidate.Warnings = slices.Concat(candidate.Warnings, aboutLists, s.warnOfUnknownFacts(ctx, candidate))
+	return err
+}
+
+// ToPromote returns the stored version of a filter that would be promoted, or nil if there is none. Number 0 is the
+// canary, or else the staged one.
+func ToPromote(r raftstore.Reader, name string, number uint32) (*Candidate, error) {
+	filter, found, err := state.GetFilter(r, name)
+	if err != nil || !found {
+		return nil, err
+	}
+	version, err := FindVersion(r, name, cmp.Or(number, state.ToPromote(filter.Filter)))
+	if err != nil || version == nil {
+		return nil, err
+	}
+	candidate := &Candidate{
+		Name: name, Manifest: version.GetManifest(), Memory: version.GetMemory(), needs: abi.AllFacts,
+	}
+	if len(candidate.Manifest) > 0 {
+		var manifest abi.Manifest
+		if err := json.Unmarshal(candidate.Manifest, &manifest); err != nil {
+			return nil, fmt.Errorf("manifest of version %d: %w", version.GetNumber(), err)
+		}
+		candidate.needs = manifest.Facts()
+	}
+	candidate.Source, err = SourceOf(r, version)
+	if err != nil {
+		return nil, err
+	}
+	candidate.Module, err = state.Module(r, version.GetHash())
+	if err != nil {
+		return nil, err
+	}
+	// Older nodes only know how to promote the canary or the staged version.
+	clusterVersion, err := state.ClusterVersion(r)
+	if clusterVersion >= state.FilterReturnVersion {
+		candidate.Number = version.GetNumber()
+	}
+	return candidate, err
+}
+
+// FindVersion returns a version of a filter, or nil if it is not kept.
+func FindVersion(r raftstore.Reader, name string, number uint32) (*statepb.FilterVersion, error) {
+	versions, err := state.Versions(r, name)
+	for _, version := range versions {
+		if version.GetNumber() == number {
+			return version, err
+		}
+	}
+	return nil, err
+}
+
+// SourceOf returns the rule set of a stored version, or nil for a module that was uploaded as such.
+func SourceOf(r raftstore.Reader, version *statepb.FilterVersion) ([]byte, error) {
+	if len(version.GetSourceHash()) == 0 {
+		return nil, nil
+	}
+	return state.Module(r, version.GetSourceHash())
+}
+
+// Recompile gives a stored candidate its Rules, so that a forecast can say what each of them does. If the platforms
+// have changed too much for that, it stays without: its module still runs.
+func (s *Stage) Recompile(ctx context.Context, candidate *Candidate) error {
+	if candidate.Source == nil {
+		return nil
+	}
+	platforms, err := latest(ctx, s, Platforms)
+	if err != nil {
+		return err
+	}
+	if set, err := rollout.Compile(candidate.Source, platforms); err == nil {
+		candidate.Rules = set
+	}
+	return nil
+}
