@@ -67,7 +67,7 @@ func (s *Service) refreshAudience(r raftstore.Reader) (err error) {
 		return err
 	}
 	latest := s.sorted.latest
-	if latest != nil && latest.Changes == book.GetChanges() && latest.At.YearDay() == s.Now().YearDay() {
+	if latest != nil && latest.IsCurrent(book.GetChanges(), s.Now()) {
 		return nil
 	}
 	isQuick := book.GetChanges() <= fewChanges || latest != nil && latest.Took <= quickSort

@@ -95,6 +95,13 @@ type Audience struct {
 	merged       map[uint32]uint32 // numbers that stand for others
 }
 
+// IsCurrent reports whether sorting the customers again would give the same result: nothing has changed, and it is the
+// same day in the time zone in which they were sorted.
+func (a *Audience) IsCurrent(changes uint64, now time.Time) bool {
+	today := now.In(a.At.Location()).Format(time.DateOnly)
+	return a.Changes == changes && a.At.Format(time.DateOnly) == today
+}
+
 // Read reads all customers and the orders of a year. Months are those of the given time's zone.
 func Read(r raftstore.Reader, now time.Time) (*Audience, error) {
 	begun := time.Now()

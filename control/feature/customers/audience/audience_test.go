@@ -146,3 +146,24 @@ func TestVisits(t *testing.T) {
 		t.Errorf("%v, %+v", got, all.Places[statetest.Domain])
 	}
 }
+
+// Days end in the time zone of the customers, whichever the node's clock has.
+func TestIsCurrent(t *testing.T) {
+	t.Parallel()
+	shanghai := time.FixedZone("UTC+8", 8*60*60)
+	sorted := &audience.Audience{At: time.Date(2026, 3, 20, 1, 0, 0, 0, shanghai), Changes: 7}
+	for _, c := range []struct {
+		changes uint64
+		later   time.Duration
+		want    bool
+	}{
+		{7, time.Minute, true},
+		{8, time.Minute, false},
+		{7, 23*time.Hour - time.Second, true},
+		{7, 23 * time.Hour, false},
+	} {
+		if got := sorted.IsCurrent(c.changes, sorted.At.Add(c.later).UTC()); got != c.want {
+			t.Errorf("%d changes after %v: %v", c.changes, c.later, got)
+		}
+	}
+}
