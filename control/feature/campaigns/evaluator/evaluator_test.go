@@ -67,7 +67,9 @@ func (s *shop) click(slug string, day, people int) {
 		sum.Count(&clicks.Click{Hour: 9})
 	}
 	spool := clicks.NewSpool()
-	progress := &statepb.ClickProgress{Spool: spool[:], From: &feedpb.ClickPosition{}, To: &feedpb.ClickPosition{From: 1}}
+	progress := &statepb.ClickProgress{
+		Spool: spool[:], From: &feedpb.ClickPosition{}, To: &feedpb.ClickPosition{From: 1},
+	}
 	add := &statepb.AddClicks{Spools: []*statepb.ClickProgress{progress}, Sums: [][]byte{sum.Append(nil)}}
 	s.Do(&statepb.Operation{Operation: &statepb.Operation_AddClicks{AddClicks: add}})
 }

@@ -82,7 +82,8 @@ func TestUndoKeepsWhatWasChanged(t *testing.T) {
 		Campaigns: []string{"same", "changed"},
 		Links:     []link.Key{{Domain: statetest.Domain, Slug: "gone"}},
 	}
-	result, err := cluster.Propose(t.Context(), &statepb.Command{Actor: state.SystemActor, Operations: undo.Operations()})
+	command := &statepb.Command{Actor: state.SystemActor, Operations: undo.Operations()}
+	result, err := cluster.Propose(t.Context(), command)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -133,7 +133,8 @@ func TestLimitedViewer(t *testing.T) {
 			t.Errorf("%+v: %v", filter, err)
 		}
 	}
-	if _, err := ask(t, cluster, viewer, question.Filter{Missing: true}); !errors.Is(err, question.ErrMissingForbidden) {
+	_, err := ask(t, cluster, viewer, question.Filter{Missing: true})
+	if !errors.Is(err, question.ErrMissingForbidden) {
 		t.Errorf("missing slugs: %v", err)
 	}
 }
