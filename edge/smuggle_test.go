@@ -76,3 +76,40 @@ func TestSmuggling(t *testing.T) {
 		}
 	}
 }
+
+// TestTrailersAreNotHeaders sends a field before and after a chunked body. A proxy in front checks and removes only
+// headers, so a trailer must not change the answer.
+func TestTrailersAreNotHeaders(t *testing.T) {
+	t.Parallel()
+	const (
+		missing = "GET /none HTTP/1.1\r\nHost: " + siteDomain + "\r\n"
+		chinese = "Accept-Language: zh\r\n"
+	)
+	server := newSite(t)
+	pageFor := func(request string) string {
+		conn := &memoryConn{in: bytes.NewReader([]byte(request))}
+		_ = server.HTTP().ServeConn(conn) // the response is checked instead
+		response, err := http.ReadResponse(bufio.NewReader(&conn.out), nil)
+		check(t, err)
+		page, err := io.ReadAll(response.Body)
+		check(t, err)
+		check(t, response.Body.Close())
+		if response.StatusCode != http.StatusNotFound {
+			t.Fatalf("%q: answered %d, want 404", request, response.StatusCode)
+		}
+		return string(page)
+	}
+
+	usual := pageFor(missing + chunks + "0\r\n\r\n")
+	if pageFor(missing+chinese+chunks+"0\r\n\r\n") == usual {
+		t.Fatal("the header does not change the page, so the page says nothing about trailers")
+	}
+	for name, head := range map[string]string{
+		"an announced":   missing + "Trailer: Accept-Language\r\n",
+		"an unannounced": missing,
+	} {
+		if pageFor(head+chunks+"0\r\n"+chinese+"\r\n") != usual {
+			t.Errorf("%s trailer chose the page's language", name)
+		}
+	}
+}
