@@ -88,7 +88,7 @@ func TestCheckImpact(t *testing.T) {
 
 func TestPlaceWithoutRequiredParams(t *testing.T) {
 	t.Parallel()
-	candidate := admit(t, newStage(t), ruleSet("visit.hour > params.most", "deny")+"params:\n  most: {type: int}\n")
+	candidate := admit(t, newStage(t), ruleSet("visit.hour > params.most", "deny")+"params:\n  most: {type: int, required: true}\n")
 	place := func(placing *statepb.Placing) error {
 		return statetest.New(t).ReadLatest(t.Context(), func(r raftstore.Reader) error {
 			return staging.Place(r, candidate, placing)
