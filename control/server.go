@@ -191,7 +191,7 @@ func (s *Server) compose() {
 		Node: s.node, Dir: c.Dir, BaseURL: c.BaseURL, ConsoleURL: strings.TrimRight(cmp.Or(c.ConsoleURL, s.APIURL()), "/"), Token: c.Token, FinalizeAtStart: c.FinalizeAtStart,
 		TrashEvery: c.TrashEvery, CheckEvery: c.CheckEvery, CheckPause: c.CheckPause, OutgoingTimeout: c.OutgoingTimeout, JudgeEvery: c.JudgeEvery,
 		WebhookAddresses: c.addresses(c.PrivateWebhooks), PrivateDestinations: c.PrivateDestinations, DNSProgram: c.DNSProgram,
-		Version: c.Version, Logger: c.Logger, Registerer: s.registry, KeepRows: s.keepRows,
+		Version: c.Version, Logger: c.Logger, Registerer: s.registry, KeepRows: s.detailsKeeper().Keep,
 		Mail: func(ctx context.Context, to, subject, text string) error { return s.admin.Mail(ctx, to, subject, text) },
 	})
 	s.examples.version = c.Version
@@ -238,7 +238,7 @@ func (s *Server) serve(closing context.Context) {
 	s.stopNotes = cancel
 	s.serving.Go(func() { s.admin.Run(notes) })
 	s.serving.Go(func() { _ = s.country.Run(closing) }) // always nil
-	for _, run := range []func(context.Context){s.leader.Run, s.leases.Run, s.clicks.Run, s.console.Run, s.keepDetails} {
+	for _, run := range []func(context.Context){s.leader.Run, s.leases.Run, s.clicks.Run, s.console.Run, s.detailsKeeper().Run} {
 		s.serving.Go(func() { run(closing) })
 	}
 	if s.config.ClickHouse != "" {
