@@ -91,6 +91,11 @@ linters:
           control/feature/people/account|\
           control/feature/webhooks|\
           control/feature/webhooks/eventlog|\
+          control/feature/groups|\
+          control/feature/groups/care|\
+          control/feature/groups/groupcode|\
+          control/feature/groups/livecode|\
+          control/feature/groups/posting|\
           control/lib/repeat|\
           control/protocol/feed/explain|\
           edge/answer|\

@@ -2,12 +2,14 @@ package groups
 
 import (
 	"context"
+	"time"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/stats"
 	"suodi/control/feature/stats/question"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 
@@ -38,24 +40,6 @@ type listLaddersOutput struct {
 	}
 }
 
-// join sets how many members of the previous step joined this one, if the members are known.
-func (s *ladderStep) join(members, before map[state.GroupMember]bool) {
-	if members == nil {
-		return
-	}
-	s.Members = new(len(members))
-	if len(before) == 0 {
-		return
-	}
-	stayed := 0
-	for m := range before {
-		if members[m] {
-			stayed++
-		}
-	}
-	s.Stayed, s.Drop = &stayed, 1-float64(stayed)/float64(len(before))
-}
-
 func (s *Service) registerLadders(to *endpoint.Operations) {
 	list := endpoint.Operation(
 		"list-ladders", "GET /v1/ladders", "live codes",
@@ -66,58 +50,107 @@ func (s *Service) registerLadders(to *endpoint.Operations) {
 }
 
 func (s *Service) listLadders(ctx context.Context, in *ladderInput) (*listLaddersOutput, error) {
-	out := &listLaddersOutput{}
-	out.Body.Ladders = []ladder{}
-	grant := endpoint.CallerOf(ctx).Grant()
-	groups := map[string]struct {
-		people  uint64
-		members map[state.GroupMember]bool
-	}{}
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+	ladders, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) ([]ladder, error) {
 		view, err := s.Catalog.Read(r)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		all, err := state.Ladders(r)
-		if err != nil {
-			return err
-		}
-		for _, way := range all {
-			if !grant.Reaches(string(way[0].Domain)) {
-				continue
-			}
-			steps := make([]ladderStep, len(way))
-			var before map[state.GroupMember]bool
-			for i, l := range way {
-				group, known := groups[l.ID] // several ladders may lead to it
-				if !known {
-					asked, err := question.Filter{Domain: string(l.Domain), Slug: string(l.Slug), Days: in.Days}.Ask(s.Now(), r, view, stats.ViewerOf(ctx))
-					if err != nil {
-						return err
-					}
-					total, err := asked.Totals(ctx, r)
-					if err != nil {
-						return err
-					}
-					if group.members, err = state.GroupMembers(r, l); err != nil {
-						return err
-					}
-					group.people = total.People
-					groups[l.ID] = group
-				}
-				steps[i] = ladderStep{Domain: l.Domain, Slug: l.Slug, Title: l.Title, People: group.people}
-				if l.Live != nil {
-					steps[i].Kind = l.Live.Kind
-				}
-				if i > 0 && steps[i-1].People > group.people {
-					steps[i].Drop = 1 - float64(group.people)/float64(steps[i-1].People)
-				}
-				steps[i].join(group.members, before)
-				before = group.members
-			}
-			out.Body.Ladders = append(out.Body.Ladders, ladder{steps})
-		}
-		return nil
+		reader := ladderReader{state: r, view: view, now: s.Now(), days: in.Days, turnouts: map[string]turnout{}}
+		return reader.ladders(ctx)
 	})
-	return out, err
+	if err != nil {
+		return nil, err
+	}
+	out := &listLaddersOutput{}
+	out.Body.Ladders = ladders
+	return out, nil
+}
+
+// turnout is who has reached a step.
+type turnout struct {
+	people  uint64                     // clicks, without those of bots
+	members map[state.GroupMember]bool // nil: none were reported
+}
+
+// ladderReader reads the ladders of one request.
+type ladderReader struct {
+	state raftstore.Reader
+	view  *catalog.View
+	now   time.Time
+	days  int
+	// turnouts are kept by the link's id, because several ladders may lead to it.
+	turnouts map[string]turnout
+}
+
+func (r *ladderReader) ladders(ctx context.Context) ([]ladder, error) {
+	all, err := state.Ladders(r.state)
+	if err != nil {
+		return nil, err
+	}
+	ladders := []ladder{}
+	for _, series := range all {
+		if !endpoint.CallerOf(ctx).Grant().Reaches(string(series[0].Domain)) {
+			continue
+		}
+		steps := make([]ladderStep, len(series))
+		var previous turnout
+		for i, l := range series {
+			current, err := r.turnoutOf(ctx, l)
+			if err != nil {
+				return nil, err
+			}
+			steps[i] = showStep(l, current, previous)
+			previous = current
+		}
+		ladders = append(ladders, ladder{Steps: steps})
+	}
+	return ladders, nil
+}
+
+func (r *ladderReader) turnoutOf(ctx context.Context, l *link.Link) (turnout, error) {
+	if known, ok := r.turnouts[l.ID]; ok {
+		return known, nil
+	}
+	filter := question.Filter{Domain: string(l.Domain), Slug: string(l.Slug), Days: r.days}
+	asked, err := filter.Ask(r.now, r.state, r.view, stats.ViewerOf(ctx))
+	if err != nil {
+		return turnout{}, err
+	}
+	total, err := asked.Totals(ctx, r.state)
+	if err != nil {
+		return turnout{}, err
+	}
+	members, err := state.GroupMembers(r.state, l)
+	if err != nil {
+		return turnout{}, err
+	}
+	r.turnouts[l.ID] = turnout{people: total.People, members: members}
+	return r.turnouts[l.ID], nil
+}
+
+// showStep compares a step with the one before it: by their members if both are known, and otherwise by their clicks.
+func showStep(l *link.Link, current, previous turnout) ladderStep {
+	step := ladderStep{Domain: l.Domain, Slug: l.Slug, Title: l.Title, People: current.people}
+	if l.Live != nil {
+		step.Kind = l.Live.Kind
+	}
+	if previous.people > current.people {
+		step.Drop = 1 - float64(current.people)/float64(previous.people)
+	}
+	if current.members == nil {
+		return step
+	}
+	step.Members = new(len(current.members))
+	if len(previous.members) == 0 {
+		return step
+	}
+	stayed := 0
+	for member := range previous.members {
+		if current.members[member] {
+			stayed++
+		}
+	}
+	step.Stayed = &stayed
+	step.Drop = 1 - float64(stayed)/float64(len(previous.members))
+	return step
 }

@@ -3,9 +3,11 @@ package groups
 import (
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/groups/livecode"
 	"suodi/control/feature/links"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
@@ -51,82 +53,60 @@ type slotBody struct {
 	Due     bool    `json:"due" doc:"Whether it needs attention: it has no code, its code ends within a day and a half, or few places are left and no other group can take its visitors."`
 }
 
-// showSlots returns the groups of a live code.
-func showSlots(r raftstore.Reader, v *catalog.View, l *link.Link, now time.Time) (slots []slotBody, err error) {
-	due, err := state.Due(r, l, now)
-	if err != nil {
-		return nil, err
+// slotBodyOf returns a group as somebody sees it. Its counts are only for those who may see clicks.
+func slotBodyOf(caller endpoint.Caller, status livecode.Status) slotBody {
+	body := slotBody{
+		Slot:    status.Slot,
+		State:   string(status.State),
+		Few:     status.Few,
+		Current: status.Current,
+		Due:     status.Due,
 	}
-	slots = make([]slotBody, len(l.Live.Slots))
-	today := link.DayOf(now.In(v.TimeZones()(l.Domain)))
-	open := map[string]bool{} // topics that have a group already
-	for i := range l.Live.Slots {
-		s := &slots[i]
-		s.Slot, s.State = l.Live.Slots[i], "open"
-		for _, d := range due {
-			s.Due = s.Due || d.GetId() == s.ID
-		}
-		if s.Joined, err = state.Joined(r, l, s.ID); err != nil {
-			return nil, err
-		}
-		if s.Size > 0 || s.Daily > 0 {
-			shown, left, err := state.SlotShown(r, l, &s.Slot, today, now)
-			if err != nil {
-				return nil, err
-			}
-			s.Shown, s.Left = &shown, new(uint32(left))
-			s.Few = state.HasFewPlaces(&s.Slot, *s.Left)
-			switch {
-			case s.Daily == 0 && (s.Places() == 0 || *s.Left == 0 && s.Joined != nil && *s.Joined >= s.Size):
-				s.State = "full"
-			case *s.Left == 0:
-				s.State = "shown"
-			}
-		}
-		switch {
-		case s.Paused:
-			s.State = "paused"
-		case s.URL == "":
-			s.State = "waiting"
-		case s.Ends != nil && !now.Before(*s.Ends):
-			s.State = "ended"
-		case v.IsBlocked(s.URL):
-			s.State = "blocked"
-		}
-		if s.State == "open" {
-			s.Current = showsPage(l, now) && !open[""] && !open[s.Topic]
-			open[s.Topic] = true
-		}
+	if caller.SeesClicks() {
+		body.Joined = status.Joined
+		body.Shown = status.Shown
+		body.Left = status.Left
 	}
-	return slots, nil
+	return body
 }
 
-// showsPage reports whether visitors of a live code get its page.
-func showsPage(l *link.Link, now time.Time) bool {
-	return l.State == link.StateActive && (l.NotBefore == nil || !now.Before(*l.NotBefore)) && (l.NotAfter == nil || now.Before(*l.NotAfter))
-}
-
-func (s *Service) showLiveCode(ctx context.Context, v *catalog.View, l *link.Link) (body liveCodeBody, err error) {
-	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
-		body, err = liveCodeOf(endpoint.CallerOf(ctx), r, v, l)
-		return err
+func (s *Service) showLiveCode(ctx context.Context, view *catalog.View, l *link.Link) (liveCodeBody, error) {
+	return endpoint.Local(ctx, s.Core, func(r raftstore.Reader) (liveCodeBody, error) {
+		return s.liveCodeOf(endpoint.CallerOf(ctx), r, view, l)
 	})
-	return body, err
 }
 
 // liveCodeOf returns a live code as somebody sees it.
-func liveCodeOf(c endpoint.Caller, r raftstore.Reader, v *catalog.View, l *link.Link) (liveCodeBody, error) {
-	slots, err := showSlots(r, v, l, time.Now())
-	for i := range slots {
-		if !c.SeesClicks() {
-			slots[i].Joined, slots[i].Shown, slots[i].Left = nil, nil, nil
-		}
+func (s *Service) liveCodeOf(
+	caller endpoint.Caller, r raftstore.Reader, view *catalog.View, l *link.Link,
+) (liveCodeBody, error) {
+	statuses, err := livecode.Statuses(r, view, l, s.Now())
+	if err != nil {
+		return liveCodeBody{}, err
+	}
+	slots := make([]slotBody, len(statuses))
+	for i, status := range statuses {
+		slots[i] = slotBodyOf(caller, status)
 	}
 	return liveCodeBody{
-		Domain: l.Domain, Slug: l.Slug, ShortURL: v.BaseURL(l.Domain) + "/" + l.Slug.Escaped(), Space: v.ShowSpace(l.Space), Title: l.Title, State: l.State,
-		Notice: l.Live.Notice, Keep: l.Live.Keep, Slots: slots, Fallback: fallbackBody{l.URL},
-		Kind: l.Live.Kind, Next: l.Live.Next, Farewell: l.Live.Farewell, Rules: l.Live.Rules, Welcome: l.Live.Welcome, Pass: l.Live.Pass, NotAfter: l.NotAfter,
-	}, err
+		Domain:   l.Domain,
+		Slug:     l.Slug,
+		ShortURL: shortURL(view, l),
+		Space:    view.ShowSpace(l.Space),
+		Title:    l.Title,
+		State:    l.State,
+		Notice:   l.Live.Notice,
+		Keep:     l.Live.Keep,
+		Slots:    slots,
+		Fallback: fallbackBody{URL: l.URL},
+		Kind:     l.Live.Kind,
+		Next:     l.Live.Next,
+		Farewell: l.Live.Farewell,
+		Rules:    l.Live.Rules,
+		Welcome:  l.Live.Welcome,
+		Pass:     l.Live.Pass,
+		NotAfter: l.NotAfter,
+	}, nil
 }
 
 type newLiveCodeInput struct {
@@ -147,6 +127,28 @@ type newLiveCodeInput struct {
 		Pass     bool         `json:"pass,omitempty" doc:"Whether visitors need a pass to see a code."`
 	}
 	RawBody []byte
+}
+
+// fields returns the link that the request describes.
+func (in *newLiveCodeInput) fields() catalog.LinkFields {
+	body := &in.Body
+	return catalog.LinkFields{
+		Domain: body.Domain,
+		Slug:   body.Slug,
+		Space:  body.Space,
+		Title:  body.Title,
+		URL:    body.Fallback.URL,
+		Live: &link.Live{
+			Notice:   body.Notice,
+			Keep:     body.Keep,
+			Slots:    body.Slots,
+			Kind:     strings.TrimSpace(body.Kind),
+			Next:     body.Next,
+			Farewell: body.Farewell,
+			Lasts:    body.Lasts,
+			Pass:     body.Pass,
+		},
+	}
 }
 
 type listLiveCodesOutput struct {
@@ -175,62 +177,77 @@ func (s *Service) registerLiveCodes(to *endpoint.Operations) {
 }
 
 func (s *Service) createLiveCode(ctx context.Context, in *newLiveCodeInput) (*endpoint.Created[liveCodeBody], error) {
-	b := &in.Body
-	fields, err := s.withPreset(ctx, &links.NewLink{LinkFields: catalog.LinkFields{
-		Domain: b.Domain, Slug: b.Slug, Space: b.Space, Title: b.Title, URL: b.Fallback.URL,
-		Live: &link.Live{Notice: b.Notice, Keep: b.Keep, Slots: b.Slots, Kind: b.Kind, Next: b.Next, Farewell: b.Farewell, Lasts: b.Lasts, Pass: b.Pass},
-	}})
+	fields, err := s.withPreset(ctx, in.fields())
 	if err != nil {
 		return nil, err
 	}
-	if err := s.links.Prescribe(ctx, fields); err != nil {
+	newLink := &links.NewLink{LinkFields: fields}
+	if err := s.links.ApplyRole(ctx, newLink); err != nil {
 		return nil, err
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/live-codes", string(in.RawBody))
-	d, out, err := s.links.CreateHere(ctx, r, fields)
+	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/live-codes", string(in.RawBody))
+	checker, outcome, err := s.links.Create(ctx, request, newLink)
 	if err != nil {
 		return nil, err
 	}
-	revision := feed.ToRevision(out.GetRevision())
-	body, err := s.showLiveCode(ctx, d.View, state.ToLink(out.GetLink(), revision))
-	return endpoint.AnswerCreated(s.Finish(ctx, r, revision), body, "live-codes", string(body.Domain), string(body.Slug)), err
+	revision := feed.ToRevision(outcome.GetRevision())
+	body, err := s.showLiveCode(ctx, checker.View, state.ToLink(outcome.GetLink(), revision))
+	result := s.Finish(ctx, request, revision)
+	return endpoint.AnswerCreated(result, body, "live-codes", string(body.Domain), string(body.Slug)), err
 }
 
 func (s *Service) listLiveCodes(ctx context.Context, _ *struct{}) (*listLiveCodesOutput, error) {
-	out := &listLiveCodesOutput{}
-	out.Body.LiveCodes = []liveCodeBody{}
-	c := endpoint.CallerOf(ctx)
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		view, err := s.Catalog.Read(r)
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*listLiveCodesOutput, error) {
+		presets, err := showPresets(r)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if out.Body.Presets, err = presetsOf(r); err != nil {
-			return err
+		liveCodes, err := s.showLiveCodes(endpoint.CallerOf(ctx), r)
+		if err != nil {
+			return nil, err
 		}
-		links, err := state.LiveCodes(r)
-		for _, l := range links {
-			if !c.Grant().Reaches(string(l.Domain)) {
-				continue
-			}
-			body, err := liveCodeOf(c, r, view, l)
-			if err != nil {
-				return err
-			}
-			out.Body.LiveCodes = append(out.Body.LiveCodes, body)
-		}
-		return err
+		out := &listLiveCodesOutput{}
+		out.Body.Presets = presets
+		out.Body.LiveCodes = liveCodes
+		return out, nil
 	})
-	return out, err
+}
+
+// showLiveCodes returns all live codes that somebody may see.
+func (s *Service) showLiveCodes(caller endpoint.Caller, r raftstore.Reader) ([]liveCodeBody, error) {
+	view, err := s.Catalog.Read(r)
+	if err != nil {
+		return nil, err
+	}
+	liveCodes, err := state.LiveCodes(r)
+	if err != nil {
+		return nil, err
+	}
+	bodies := []liveCodeBody{}
+	for _, l := range liveCodes {
+		if !caller.Grant().Reaches(string(l.Domain)) {
+			continue
+		}
+		body, err := s.liveCodeOf(caller, r, view, l)
+		if err != nil {
+			return nil, err
+		}
+		bodies = append(bodies, body)
+	}
+	return bodies, nil
 }
 
 // readLiveCode returns a link that is a live code.
 func (s *Service) readLiveCode(ctx context.Context, key link.Key) (*link.Link, *catalog.Checker, error) {
-	l, d, err := s.links.ReadLink(ctx, key)
-	if err == nil && l.Live == nil {
-		err = endpoint.Problem(http.StatusNotFound, key.String()+" is an ordinary link, not a live code; PATCH /v1/links with live turns it into a live code")
+	l, checker, err := s.links.ReadLink(ctx, key)
+	if err != nil {
+		return nil, nil, err
 	}
-	return l, d, err
+	if l.Live == nil {
+		return nil, nil, endpoint.Problem(http.StatusNotFound,
+			key.String()+" is an ordinary link, not a live code; PATCH /v1/links with live turns it into a live code")
+	}
+	return l, checker, nil
 }
 
 func (s *Service) getLiveCode(ctx context.Context, in *links.LinkPath) (*endpoint.Output[liveCodeBody], error) {
@@ -238,10 +255,10 @@ func (s *Service) getLiveCode(ctx context.Context, in *links.LinkPath) (*endpoin
 	if err != nil {
 		return nil, err
 	}
-	l, d, err := s.readLiveCode(ctx, key)
+	l, checker, err := s.readLiveCode(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	body, err := s.showLiveCode(ctx, d.View, l)
+	body, err := s.showLiveCode(ctx, checker.View, l)
 	return endpoint.Answer(endpoint.Found(l.Revision), body), err
 }

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"net/http"
@@ -14,11 +15,14 @@ import (
 	"suodi/control/state/catalog"
 )
 
-// maxPassHours is the longest validity of a pass.
-const maxPassHours = 24 * 366
-
 // passNames matches names that need no escaping in a URL.
 var passNames = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
+
+// How long a pass is valid, in hours.
+const (
+	defaultPassHours = 24
+	maxPassHours     = 24 * 366
+)
 
 type newPassInput struct {
 	links.LinkPath
@@ -67,14 +71,15 @@ func (s *Service) readPassCode(ctx context.Context, path links.LinkPath) (*link.
 	if err != nil {
 		return nil, "", err
 	}
-	l, d, err := s.readLiveCode(ctx, key)
+	l, checker, err := s.readLiveCode(ctx, key)
 	if err != nil {
 		return nil, "", err
 	}
 	if !l.Live.Pass {
-		return nil, "", endpoint.Problem(http.StatusConflict, key.String()+" is open to everybody; set live.pass to require a pass")
+		return nil, "", endpoint.Problem(http.StatusConflict,
+			key.String()+" is open to everybody; set live.pass to require a pass")
 	}
-	return l, d.BaseURL(l.Domain) + "/" + l.Slug.Escaped(), nil
+	return l, shortURL(checker.View, l), nil
 }
 
 func (s *Service) createPass(ctx context.Context, in *newPassInput) (*newPassOutput, error) {
@@ -87,16 +92,15 @@ func (s *Service) createPass(ctx context.Context, in *newPassInput) (*newPassOut
 		name = base64.RawURLEncoding.EncodeToString([]byte(name))
 	}
 	if name == "" || len(name) > link.MaxPassName {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "name", in.Body.Name, "must identify the order, in at most 64 letters and digits or 16 Chinese characters")
+		return nil, endpoint.InvalidField("name", in.Body.Name,
+			"must identify the order, in at most 64 letters and digits or 16 Chinese characters")
 	}
-	if in.Body.Hours == 0 {
-		in.Body.Hours = 24
-	}
-	if in.Body.Hours < 1 || in.Body.Hours > maxPassHours {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "hours", "", "is not a valid number of hours; use 1 to 8784")
+	hours := cmp.Or(in.Body.Hours, defaultPassHours)
+	if hours < 1 || hours > maxPassHours {
+		return nil, endpoint.InvalidField("hours", "", "is not a valid number of hours; use 1 to 8784")
 	}
 	out := &newPassOutput{}
-	out.Body.Expires = time.Now().UTC().Truncate(time.Second).Add(time.Duration(in.Body.Hours) * time.Hour)
+	out.Body.Expires = s.Now().UTC().Truncate(time.Second).Add(time.Duration(hours) * time.Hour)
 	out.Body.URL = address + "?" + link.PassParameter + "=" + link.SignPass(l.PassKey, name, out.Body.Expires)
 	return out, nil
 }
@@ -105,14 +109,15 @@ func (s *Service) renewPassKey(ctx context.Context, in *links.LinkChange) (*endp
 	if _, _, err := s.readPassCode(ctx, in.LinkPath); err != nil {
 		return nil, err
 	}
-	changed, err := s.links.ChangeLink(ctx, *in, "POST /v1/live-codes/pass-key", nil, func(l *link.Link, _ *catalog.Checker) error {
+	renew := func(l *link.Link, _ *catalog.Checker) error {
 		l.PassKey = link.NewPassKey()
 		return nil
-	})
+	}
+	changed, err := s.links.ChangeLink(ctx, *in, "POST /v1/live-codes/pass-key", nil, renew)
 	if err != nil {
 		return nil, err
 	}
-	return &endpoint.Output[passKeyBody]{Status: changed.Status, ETag: changed.ETag, Behind: changed.Behind, Body: passKeyBody{changed.Body.PassKey}}, nil
+	return endpoint.Answer(resultOf(changed), passKeyBody{Key: changed.Body.PassKey}), nil
 }
 
 func (s *Service) getPassKey(ctx context.Context, in *links.LinkPath) (*passKeyOutput, error) {

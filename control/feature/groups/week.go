@@ -1,19 +1,18 @@
 package groups
 
 import (
-	"cmp"
 	"context"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/groups/calendar"
+	"suodi/control/feature/groups/posting"
 	"suodi/control/feature/links"
 	"suodi/control/protocol/link"
-	"suodi/control/state"
 	"suodi/control/state/catalog"
+	"suodi/raftstore"
 )
 
 // weekBody is a link that has a week, with what is needed to post it.
@@ -30,8 +29,6 @@ type weekBody struct {
 	Groups   []string        `json:"groups" doc:"Groups that its entries are posted in, each as the value of the from= parameter in its links: all groups with members on the link's domain and, if the link is in a space, in that space."`
 	For      []string        `json:"for" doc:"Those of the groups that it is for: groups whose live code has one of the link's tags. If there is no such live code, not even one that you cannot see, all of them."`
 	Entries  []weekEntryBody `json:"entries" doc:"Next entry first, past ones last."`
-
-	id uint64 // of the link
 }
 
 // weekEntryBody is an entry of a week with its next time.
@@ -43,8 +40,6 @@ type weekEntryBody struct {
 	Ends   *time.Time      `json:"ends" doc:"When that occurrence ends."`
 	Today  bool            `json:"today" doc:"Whether it is today in the domain's time zone, or continues from yesterday."`
 	Posts  []groupPostBody `json:"posts" doc:"Groups in which it has been posted or skipped today."`
-
-	day int64 // on which it begins, if it is today
 }
 
 type listWeeksOutput struct {
@@ -81,65 +76,84 @@ func (s *Service) registerWeeks(to *endpoint.Operations) {
 	endpoint.Register(to, get, s.getCalendar)
 }
 
-func weekOf(v *catalog.View, l *link.Link, zone *time.Location, now time.Time) weekBody {
-	id, _ := state.ParseID(l.ID) // which the state made
-	body := weekBody{
-		Domain: l.Domain, Slug: l.Slug, ShortURL: v.BaseURL(l.Domain) + "/" + l.Slug.Escaped(), Revision: l.Revision, Title: l.Title, URL: l.URL,
-		Open: showsPage(l, now), TimeZone: zone.String(), Groups: []string{}, For: []string{}, Entries: []weekEntryBody{}, id: id,
+func (s *Service) listWeeks(ctx context.Context, _ *struct{}) (*listWeeksOutput, error) {
+	weeks, view, err := s.readWeeks(ctx)
+	if err != nil {
+		return nil, err
 	}
-	now = now.In(zone)
-	today := l.Week.On(link.DayOf(now))
-	for i, e := range l.Week.Entries {
-		shown := weekEntryBody{Entry: e, Number: i, Post: e.Post(body.ShortURL), Today: slices.Contains(today, i), Posts: []groupPostBody{}, day: link.DayOf(now)}
-		if begins, ends, ok := l.Week.Next(i, now); ok {
-			shown.Begins, shown.Ends = &begins, &ends
-			if !begins.After(now) { // maybe yesterday
-				shown.Today, shown.day = true, link.DayOf(begins)
-			}
-		}
-		body.Entries = append(body.Entries, shown)
+	out := &listWeeksOutput{}
+	out.Body.Weeks = make([]weekBody, len(weeks))
+	for i, week := range weeks {
+		out.Body.Weeks[i] = showWeek(view, week)
 	}
-	slices.SortStableFunc(body.Entries, func(a, b weekEntryBody) int {
-		switch {
-		case a.Begins == nil || b.Begins == nil:
-			return cmp.Compare(btoi(a.Begins == nil), btoi(b.Begins == nil))
+	return out, nil
+}
+
+// readWeeks returns the caller's weeks, and the catalog that they were read with.
+func (s *Service) readWeeks(ctx context.Context) (weeks []posting.Week, view *catalog.View, err error) {
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		view, err = s.Catalog.Read(r)
+		if err != nil {
+			return err
 		}
-		return a.Begins.Compare(*b.Begins)
+		weeks, err = posting.WeeksFor(r, view, endpoint.CallerOf(ctx).Grant(), s.Now())
+		return err
 	})
+	return weeks, view, err
+}
+
+func showWeek(view *catalog.View, week posting.Week) weekBody {
+	l := week.Link
+	body := weekBody{
+		Domain:   l.Domain,
+		Slug:     l.Slug,
+		ShortURL: shortURL(view, l),
+		Revision: l.Revision,
+		Title:    l.Title,
+		URL:      l.URL,
+		Open:     week.Open,
+		TimeZone: view.TimeZones()(l.Domain).String(),
+		Whole:    week.Whole,
+		Groups:   append([]string{}, week.Groups...),
+		For:      append([]string{}, week.For...),
+		Entries:  make([]weekEntryBody, len(week.Entries)),
+	}
+	for i, entry := range week.Entries {
+		body.Entries[i] = weekEntryBody{
+			Entry:  entry.Entry,
+			Number: entry.Number,
+			Post:   entry.Post(body.ShortURL),
+			Begins: entry.Begins,
+			Ends:   entry.Ends,
+			Today:  entry.Today,
+			Posts:  showPosts(view, entry.Posts),
+		}
+	}
 	return body
 }
 
-func btoi(is bool) int {
-	if is {
-		return 1
-	}
-	return 0
-}
-
-func (s *Service) listWeeks(ctx context.Context, _ *struct{}) (*listWeeksOutput, error) {
-	weeks, err := s.weeksFor(ctx)
-	out := &listWeeksOutput{}
-	out.Body.Weeks = weeks
-	return out, err
-}
-
 func (s *Service) getCalendar(ctx context.Context, in *links.LinkPath) (*calendarOutput, error) {
-	l, d, err := s.links.LinkAt(ctx, *in)
+	l, checker, err := s.links.LinkAt(ctx, *in)
 	if err != nil {
 		return nil, err
 	}
 	if l.Week == nil {
-		return nil, endpoint.Problem(http.StatusNotFound, l.Key().String()+" has no weekly schedule; to add one, set week with PATCH /v1/links")
+		return nil, endpoint.Problem(http.StatusNotFound,
+			l.Key().String()+" has no weekly schedule; to add one, set week with PATCH /v1/links")
 	}
-	name := strings.Map(func(r rune) rune {
-		if r == '-' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
+	return &calendarOutput{
+		ContentType: "text/calendar; charset=utf-8",
+		Disposition: `attachment; filename="` + fileName(l.Slug) + `.ics"`,
+		Body:        calendar.Write(l, shortURL(checker.View, l), checker.TimeZones()(l.Domain), s.Now()),
+	}, nil
+}
+
+// fileName returns a slug with a hyphen for everything but ASCII letters and digits, so that it is safe in a header.
+func fileName(slug link.Slug) string {
+	return strings.Map(func(r rune) rune {
+		if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
 			return r
 		}
 		return '-'
-	}, string(l.Slug))
-	short := d.BaseURL(l.Domain) + "/" + l.Slug.Escaped()
-	return &calendarOutput{
-		ContentType: "text/calendar; charset=utf-8", Disposition: `attachment; filename="` + name + `.ics"`,
-		Body: calendar.Write(l, short, d.TimeZones()(l.Domain), time.Now()),
-	}, nil
+	}, string(slug))
 }

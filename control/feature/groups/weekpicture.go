@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/groups/groupcode"
 	"suodi/control/feature/links"
 	"suodi/control/lib/qr"
 	"suodi/control/protocol/link"
@@ -75,12 +76,12 @@ func (s *Service) registerWeekPictures(to *endpoint.Operations) {
 	), s.deleteWeekPicture)
 }
 
-// weekEntry returns an entry of a link's week.
-func weekEntry(l *link.Link, number int) (*link.Entry, error) {
+// checkEntry refuses the number of an entry that a link's week does not have.
+func checkEntry(l *link.Link, number int) error {
 	if l.Week == nil || number >= len(l.Week.Entries) {
-		return nil, endpoint.Problem(http.StatusNotFound, fmt.Sprintf("%s has no entry %d in its week", l.Key(), number))
+		return endpoint.Problem(http.StatusNotFound, fmt.Sprintf("%s has no entry %d in its week", l.Key(), number))
 	}
-	return &l.Week.Entries[number], nil
+	return nil
 }
 
 func (s *Service) getWeekPicture(ctx context.Context, in *weekPictureInput) (*weekPictureOutput, error) {
@@ -88,17 +89,17 @@ func (s *Service) getWeekPicture(ctx context.Context, in *weekPictureInput) (*we
 	if err != nil {
 		return nil, err
 	}
-	out := &weekPictureOutput{ContentType: "image/jpeg"}
-	if err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
-		out.Body, err = state.WeekPicture(r, l, in.Picture)
-		return err
-	}); err != nil {
+	picture, err := endpoint.Local(ctx, s.Core, func(r raftstore.Reader) ([]byte, error) {
+		return state.WeekPicture(r, l, in.Picture)
+	})
+	if err != nil {
 		return nil, err
 	}
-	if out.Body == nil {
-		return nil, endpoint.Problem(http.StatusNotFound, l.Key().String()+" has no such picture; it may have been replaced")
+	if picture == nil {
+		return nil, endpoint.Problem(http.StatusNotFound,
+			l.Key().String()+" has no such picture; it may have been replaced")
 	}
-	return out, nil
+	return &weekPictureOutput{ContentType: "image/jpeg", Body: picture}, nil
 }
 
 func (s *Service) putWeekPicture(ctx context.Context, in *putWeekPictureInput) (*links.LinkOutput, error) {
@@ -106,7 +107,7 @@ func (s *Service) putWeekPicture(ctx context.Context, in *putWeekPictureInput) (
 	if err != nil {
 		return nil, err
 	}
-	if _, err := weekEntry(l, in.Entry); err != nil {
+	if err := checkEntry(l, in.Entry); err != nil {
 		return nil, err
 	}
 	done, err := s.links.TakePicture(ctx)
@@ -119,30 +120,36 @@ func (s *Service) putWeekPicture(ctx context.Context, in *putWeekPictureInput) (
 		return nil, err
 	}
 	sum := sha256.Sum256(picture)
-	return s.namePicture(ctx, links.LinkChange{LinkPath: in.LinkPath, WriteInput: in.WriteInput, IfMatch: in.IfMatch}, in.Entry, hex.EncodeToString(sum[:]),
-		&statepb.Operation{Operation: &statepb.Operation_PutWeekPicture{PutWeekPicture: &statepb.PutWeekPicture{Domain: string(l.Domain), Slug: string(l.Slug), Picture: picture}}})
+	put := &statepb.PutWeekPicture{Domain: string(l.Domain), Slug: string(l.Slug), Picture: picture}
+	store := &statepb.Operation{Operation: &statepb.Operation_PutWeekPicture{PutWeekPicture: put}}
+	change := links.LinkChange{LinkPath: in.LinkPath, WriteInput: in.WriteInput, IfMatch: in.IfMatch}
+	return s.namePicture(ctx, change, in.Entry, hex.EncodeToString(sum[:]), store)
 }
 
 func (s *Service) deleteWeekPicture(ctx context.Context, in *deleteWeekPictureInput) (*links.LinkOutput, error) {
-	return s.namePicture(ctx, links.LinkChange{LinkPath: in.LinkPath, WriteInput: in.WriteInput, IfMatch: in.IfMatch}, in.Entry, "")
+	change := links.LinkChange{LinkPath: in.LinkPath, WriteInput: in.WriteInput, IfMatch: in.IfMatch}
+	return s.namePicture(ctx, change, in.Entry, "")
 }
 
-// namePicture sets the picture that an entry names; empty: none.
-func (s *Service) namePicture(ctx context.Context, in links.LinkChange, entry int, name string, with ...*statepb.Operation) (*links.LinkOutput, error) {
-	return s.links.ChangeLink(ctx, in, "PUT /v1/weeks/picture", fmt.Append(nil, entry, name), func(l *link.Link, d *catalog.Checker) error {
-		if _, err := weekEntry(l, entry); err != nil {
+// namePicture sets the picture that an entry names; empty: none. The operations in with are part of the same command.
+func (s *Service) namePicture(
+	ctx context.Context, in links.LinkChange, entry int, name string, with ...*statepb.Operation,
+) (*links.LinkOutput, error) {
+	setName := func(l *link.Link, checker *catalog.Checker) error {
+		if err := checkEntry(l, entry); err != nil {
 			return err
 		}
 		old := *l
 		l.Week = &link.Week{Entries: slices.Clone(l.Week.Entries)}
 		l.Week.Entries[entry].Picture = name
-		return d.Normalize(l, &old)
-	}, with...)
+		return checker.Normalize(l, &old)
+	}
+	return s.links.ChangeLink(ctx, in, "PUT /v1/weeks/picture", fmt.Append(nil, entry, name), setName, with...)
 }
 
 // ShrinkPicture returns a picture as a JPEG of at most maxBytes.
 func ShrinkPicture(data []byte, maxBytes int) ([]byte, error) {
-	picture, err := qr.ReadPicture(bytes.NewReader(data), qr.Limits{Bytes: maxSlotPicture})
+	picture, err := qr.ReadPicture(bytes.NewReader(data), qr.Limits{Bytes: groupcode.MaxPicture})
 	switch {
 	case errors.Is(err, qr.ErrTooLarge), errors.Is(err, qr.ErrNotPicture):
 		return nil, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())

@@ -115,7 +115,7 @@ func (s *Service) createLink(ctx context.Context, in *createLinkInput) (*endpoin
 	if fields.FindOrCreate {
 		fields.SteadyTimes(time.Now())
 	}
-	d, out, err := s.CreateHere(ctx, r, &fields)
+	d, out, err := s.Create(ctx, r, &fields)
 	if err != nil {
 		return nil, err
 	}
@@ -128,9 +128,9 @@ func (s *Service) createLink(ctx context.Context, in *createLinkInput) (*endpoin
 	return endpoint.AnswerCreated(s.Finish(ctx, r, revision), made, "links", string(made.Domain), string(made.Slug)), nil
 }
 
-// CreateHere checks a link against this node's cached catalog, so that creating it takes
+// Create checks a link against this node's cached catalog, so that creating it takes
 // one round trip in the cluster. The catalog is read again only if it turns out to be stale.
-func (s *Service) CreateHere(ctx context.Context, r *endpoint.Request, fields *NewLink) (d *catalog.Checker, out *statepb.Outcome, err error) {
+func (s *Service) Create(ctx context.Context, r *endpoint.Request, fields *NewLink) (d *catalog.Checker, out *statepb.Outcome, err error) {
 	if last := s.Catalog.Last(); last != nil {
 		d, r.Catalog = last.NewChecker(endpoint.CallerOf(ctx).Grant()), last.Mark[:]
 		out, err = s.create(ctx, r, d, fields)

@@ -178,11 +178,11 @@ func (s *Service) Fill(ctx context.Context, fields NewLink, raw []byte) (NewLink
 	if err != nil {
 		return filled, err
 	}
-	return filled, s.Prescribe(ctx, &filled)
+	return filled, s.ApplyRole(ctx, &filled)
 }
 
-// Prescribe gives a new link what the caller's role there prescribes, after the template has chosen the domain or space.
-func (s *Service) Prescribe(ctx context.Context, fields *NewLink) error {
+// ApplyRole gives a new link what the caller's role there prescribes, after the template has chosen the domain or space.
+func (s *Service) ApplyRole(ctx context.Context, fields *NewLink) error {
 	fields.Space = cmp.Or(fields.Space, endpoint.CallerOf(ctx).Grant().Make.Bounds().Space) // if they make links in only one
 	role, err := s.fixed(ctx, fields)
 	if must := role.GetTemplate(); must != "" && must != fields.Template {
