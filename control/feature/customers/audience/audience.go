@@ -96,10 +96,12 @@ type Audience struct {
 }
 
 // IsCurrent reports whether sorting the customers again would give the same result: nothing has changed, and it is the
-// same day in the time zone in which they were sorted.
+// same day both in UTC, by which days are counted, and in the time zone in which they were sorted, where months begin.
 func (a *Audience) IsCurrent(changes uint64, now time.Time) bool {
-	today := now.In(a.At.Location()).Format(time.DateOnly)
-	return a.Changes == changes && a.At.Format(time.DateOnly) == today
+	isSameDayIn := func(zone *time.Location) bool {
+		return a.At.In(zone).Format(time.DateOnly) == now.In(zone).Format(time.DateOnly)
+	}
+	return a.Changes == changes && isSameDayIn(time.UTC) && isSameDayIn(a.At.Location())
 }
 
 // Read reads all customers and the orders of a year. Months are those of the given time's zone.

@@ -147,23 +147,43 @@ func TestVisits(t *testing.T) {
 	}
 }
 
-// Days end in the time zone of the customers, whichever the node's clock has.
+// A day ends in the time zone of the customers, whichever the node's clock has, and in UTC.
 func TestIsCurrent(t *testing.T) {
 	t.Parallel()
 	shanghai := time.FixedZone("UTC+8", 8*60*60)
-	sorted := &audience.Audience{At: time.Date(2026, 3, 20, 1, 0, 0, 0, shanghai), Changes: 7}
 	for _, c := range []struct {
+		hour    int
 		changes uint64
 		later   time.Duration
 		want    bool
 	}{
-		{7, time.Minute, true},
-		{8, time.Minute, false},
-		{7, 23*time.Hour - time.Second, true},
-		{7, 23 * time.Hour, false},
+		{1, 7, time.Minute, true},
+		{1, 8, time.Minute, false},
+		{1, 7, 7*time.Hour - time.Second, true},
+		{1, 7, 7 * time.Hour, false},
+		{9, 7, 15*time.Hour - time.Second, true},
+		{9, 7, 15 * time.Hour, false},
 	} {
+		sorted := &audience.Audience{At: time.Date(2026, 3, 20, c.hour, 0, 0, 0, shanghai), Changes: 7}
 		if got := sorted.IsCurrent(c.changes, sorted.At.Add(c.later).UTC()); got != c.want {
-			t.Errorf("%d changes after %v: %v", c.changes, c.later, got)
+			t.Errorf("sorted at %d o'clock, %d changes after %v: %v", c.hour, c.changes, c.later, got)
 		}
+	}
+}
+
+// Customers are lost at midnight in UTC, which may be in the middle of their own day.
+func TestLostDuringTheDay(t *testing.T) {
+	t.Parallel()
+	losAngeles := time.FixedZone("UTC-8", -8*60*60)
+	s := &shop{T: t, Cluster: statetest.New(t), now: time.Date(2026, 3, 20, 15, 0, 0, 0, losAngeles)}
+	s.buy("li", 89, 10, "EUR", 0)
+	earlier, before := s.sorted()
+	s.now = s.now.Add(time.Hour)
+	_, after := s.sorted()
+	if before["li"] == after["li"] {
+		t.Fatalf("the tier has not changed: %s", after["li"])
+	}
+	if earlier.IsCurrent(earlier.Changes, s.now) {
+		t.Errorf("%q is taken as current, but sorting again gives %q", before["li"], after["li"])
 	}
 }
