@@ -2,6 +2,7 @@ package question
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -112,6 +113,9 @@ func (f Filter) onlyCampaign(properties *report.Filter, grant auth.Grant) string
 func (f Filter) namedDomain(view *catalog.View, grant auth.Grant) (link.Domain, error) {
 	name := f.Domain
 	if name == "" && f.Slug != "" {
+		if view.Default == "" { // No domain is registered yet.
+			return "", notFound(fmt.Errorf("there is no link %s", f.Slug))
+		}
 		name = string(view.Default)
 	}
 	if name == "" {

@@ -138,3 +138,15 @@ func TestLimitedViewer(t *testing.T) {
 		t.Errorf("missing slugs: %v", err)
 	}
 }
+
+// A new cluster has no domain, and so no default one that a slug could be on.
+func TestSlugWithoutDomains(t *testing.T) {
+	t.Parallel()
+	err := statetest.New(t).ReadLatest(t.Context(), func(r raftstore.Reader) error {
+		_, err := question.Filter{Slug: "tea"}.Ask(now, r, &catalog.View{}, question.Viewer{})
+		return err
+	})
+	if !errors.As(err, new(*question.NotFoundError)) || err.Error() != "there is no link tea" {
+		t.Errorf("got %v", err)
+	}
+}
