@@ -9,6 +9,9 @@ import (
 
 // Sleep waits for a duration. It reports false if the context ended first, or had ended already.
 func Sleep(ctx context.Context, duration time.Duration) bool {
+	if duration <= 0 {
+		return ctx.Err() == nil
+	}
 	timer := time.NewTimer(duration)
 	defer timer.Stop()
 	select {

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 )
@@ -141,14 +142,14 @@ func (s *Server) waitCaughtUp(ctx context.Context, held link.Revision) error {
 		case held.Compare(head) <= 0 && (!s.config.Relay || !head.IsZero()), s.config.Relay && s.hub.isLost(held, head):
 			return nil
 		case s.config.Relay:
-			if !sleep(ctx, catchUpPoll) {
+			if !repeat.Sleep(ctx, catchUpPoll) {
 				return status.Error(codes.Unavailable, "this relay is behind the edge; retry later")
 			}
 		case s.config.Confirm == nil:
 			return nil
 		default:
 			err := s.config.Confirm(ctx)
-			if err != nil && sleep(ctx, confirmRetry) { // the cluster may be electing a leader
+			if err != nil && repeat.Sleep(ctx, confirmRetry) { // the cluster may be electing a leader
 				continue
 			}
 			if err != nil {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/link"
 )
 
@@ -114,7 +115,7 @@ func (s *bucketDigests) run(ctx context.Context) {
 		if err != nil {
 			rest = time.Second // the hub logs that the source cannot be read
 		}
-		if !sleep(ctx, rest) {
+		if !repeat.Sleep(ctx, rest) {
 			return
 		}
 	}

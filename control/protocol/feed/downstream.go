@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 )
@@ -61,7 +62,7 @@ func (d *downstream) run(ctx context.Context, send func(*feedpb.EdgeMessage) err
 		case <-ctx.Done():
 			return
 		}
-		if !sleep(ctx, downstreamInterval) {
+		if !repeat.Sleep(ctx, downstreamInterval) {
 			return
 		}
 	}

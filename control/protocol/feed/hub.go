@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 )
@@ -120,7 +121,7 @@ func (h *hub) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		err := h.config.Source.Wait(ctx, h.headNow())
 		if err == nil {
-			if !sleep(ctx, h.window()-time.Since(last)) {
+			if !repeat.Sleep(ctx, h.window()-time.Since(last)) {
 				return
 			}
 			last = time.Now()
@@ -130,23 +131,8 @@ func (h *hub) follow(ctx context.Context) {
 			if !errors.Is(err, context.Canceled) { // the source is closing, and so are we
 				h.config.Logger.Error("cannot read changes", "error", err)
 			}
-			sleep(ctx, time.Second)
+			repeat.Sleep(ctx, time.Second)
 		}
-	}
-}
-
-// sleep waits for d; it returns false if ctx ends before.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 
