@@ -153,43 +153,144 @@ func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 	file := flags.String("config", "", "YAML `file` with these settings as keys (default "+configfile.Dir+"edge.yaml, if it exists)")
 	flags.StringVar(&s.Listen, "listen", s.Listen, "`address` for visitors")
 	flags.StringVar(&s.Admin, "admin", s.Admin, "`address` for /healthz, /readyz, /metrics and /debug/pprof; loopback only")
-	flags.StringVar(&s.Probe, "probe", s.Probe, "`address` for load balancers and monitoring on other machines: /healthz, /readyz and, with --probe-token, /metrics over plain HTTP; empty for none")
-	flags.StringVar(&s.ProbeToken, "probe-token", s.ProbeToken, "`secret` that requests for /metrics at --probe must send, as Authorization: Bearer; set SUODI_EDGE_PROBE_TOKEN instead if others can see command lines")
+	flags.StringVar(
+		&s.Probe,
+		"probe",
+		s.Probe,
+		"`address` for load balancers and monitoring on other machines: /healthz, /readyz and, with --probe-token, /metrics over plain HTTP; empty for none",
+	)
+	flags.StringVar(
+		&s.ProbeToken,
+		"probe-token",
+		s.ProbeToken,
+		"`secret` that requests for /metrics at --probe must send, as Authorization: Bearer; set SUODI_EDGE_PROBE_TOKEN instead if others can see command lines",
+	)
 	flags.StringVar(&s.Data, "data", s.Data, "`directory` for the edge's copy of the links")
 	flags.StringVar(&s.ID, "id", s.ID, "`name` of this edge in the fleet (default the name it joined with, or edge-1)")
-	flags.Var(list{&s.Upstream, checkAddress}, "upstream", "`addresses` of control nodes' feeds, or of relays, separated by commas; loopback only until the edge has joined a cluster")
-	flags.StringVar(&s.Join, "join", s.Join, "join `token` for a cluster (from suodi cluster token), only needed once: the edge keeps the identity that it receives in --data")
-	flags.StringVar(&s.JoinFile, "join-file", s.JoinFile, "`file` with the join token, so that other users of the machine cannot see it on the command line; you can also set SUODI_JOIN")
-	flags.StringVar(&s.Secret, "cluster-secret", s.Secret, "`secret` that lets the edge join without a token: the control nodes' edge-cluster-secret; set SUODI_EDGE_CLUSTER_SECRET instead if others can see command lines")
-	flags.StringVar(&s.Relay, "relay", s.Relay, "`address` at which other edges can follow this one, as their --upstream; loopback only until the edge has joined a cluster; empty for none")
+	flags.Var(
+		list{&s.Upstream, checkAddress},
+		"upstream",
+		"`addresses` of control nodes' feeds, or of relays, separated by commas; loopback only until the edge has joined a cluster",
+	)
+	flags.StringVar(
+		&s.Join,
+		"join",
+		s.Join,
+		"join `token` for a cluster (from suodi cluster token), only needed once: the edge keeps the identity that it receives in --data",
+	)
+	flags.StringVar(
+		&s.JoinFile,
+		"join-file",
+		s.JoinFile,
+		"`file` with the join token, so that other users of the machine cannot see it on the command line; you can also set SUODI_JOIN",
+	)
+	flags.StringVar(
+		&s.Secret,
+		"cluster-secret",
+		s.Secret,
+		"`secret` that lets the edge join without a token: the control nodes' edge-cluster-secret; set SUODI_EDGE_CLUSTER_SECRET instead if others can see command lines",
+	)
+	flags.StringVar(
+		&s.Relay,
+		"relay",
+		s.Relay,
+		"`address` at which other edges can follow this one, as their --upstream; loopback only until the edge has joined a cluster; empty for none",
+	)
 	flags.Var(choice{&s.LogLevel, logging.Levels}, "log-level", "lowest `level` to log: debug, info, warn or error")
 	flags.Var(choice{&s.LogFormat, logging.Formats}, "log-format", "log `format`: text or json")
 	for _, name := range []string{"log-level", "log-format"} { // help quotes texts
 		flags.Lookup(name).DefValue = strconv.Quote(flags.Lookup(name).DefValue)
 	}
-	flags.StringVar(&s.TLS, "tls", s.TLS, "`address` for visitors over TLS, with the certificates that the cluster orders (suodi certificate) and those from --certificates")
-	flags.Var(list{&s.Certificates, checkPair}, "certificates", "PEM `files` for TLS, separated by commas, each as CERTIFICATE:KEY; reloaded when they change or on SIGHUP. They take precedence over the cluster's certificates for the same names")
-	flags.StringVar(&s.Console, "console", s.Console, "`address` of a control node's API on this machine, such as 127.0.0.1:7070, with https:// before it if it uses TLS: TLS connections for the console's name (suodi certificate order --console) are forwarded there")
-	flags.Var(list{&s.Proxies, checkNetwork}, "proxies", "`networks` of proxies that are trusted to set X-Forwarded-For, such as 10.0.0.0/8, separated by commas")
+	flags.StringVar(
+		&s.TLS,
+		"tls",
+		s.TLS,
+		"`address` for visitors over TLS, with the certificates that the cluster orders (suodi certificate) and those from --certificates",
+	)
+	flags.Var(
+		list{&s.Certificates, checkPair},
+		"certificates",
+		"PEM `files` for TLS, separated by commas, each as CERTIFICATE:KEY; reloaded when they change or on SIGHUP. They take precedence over the cluster's certificates for the same names",
+	)
+	flags.StringVar(
+		&s.Console,
+		"console",
+		s.Console,
+		"`address` of a control node's API on this machine, such as 127.0.0.1:7070, with https:// before it if it uses TLS: TLS connections for the console's name (suodi certificate order --console) are forwarded there",
+	)
+	flags.Var(
+		list{&s.Proxies, checkNetwork},
+		"proxies",
+		"`networks` of proxies that are trusted to set X-Forwarded-For, such as 10.0.0.0/8, separated by commas",
+	)
 	flags.BoolVar(&s.ProxyProtocol, "proxy-protocol", s.ProxyProtocol, "expect connections from --proxies to begin with a PROXY header, version 1 or 2")
-	flags.Float64Var(&s.RatePerAddress, "rate-per-address", s.RatePerAddress, "`visits` per second from one address, with bursts of twice as many; further visits get 429; 0 for no limit")
+	flags.Float64Var(
+		&s.RatePerAddress,
+		"rate-per-address",
+		s.RatePerAddress,
+		"`visits` per second from one address, with bursts of twice as many; further visits get 429; 0 for no limit",
+	)
 	flags.Float64Var(&s.Rate, "rate", s.Rate, "`visits` per second in total; 0 for no limit")
-	flags.IntVar(&s.ConnectionsPerAddress, "connections-per-address", s.ConnectionsPerAddress, "open `connections` from one address, except --proxies; further connections get 429 or, over TLS, no response; 0 for no limit")
-	flags.IntVar(&s.Connections, "connections", s.Connections, "open `connections` in total; further connections get 503 or, over TLS, no response; 0 for 80% of the file descriptor limit")
-	flags.Var(choice{&s.IOUring, []string{edge.IOUringAuto, edge.IOUringOn, edge.IOUringOff}}, "io-uring", "`mode` for Linux's io_uring, which serves connections with fewer system calls: auto (used if the system supports it), on or off")
+	flags.IntVar(
+		&s.ConnectionsPerAddress,
+		"connections-per-address",
+		s.ConnectionsPerAddress,
+		"open `connections` from one address, except --proxies; further connections get 429 or, over TLS, no response; 0 for no limit",
+	)
+	flags.IntVar(
+		&s.Connections,
+		"connections",
+		s.Connections,
+		"open `connections` in total; further connections get 503 or, over TLS, no response; 0 for 80% of the file descriptor limit",
+	)
+	flags.Var(
+		choice{&s.IOUring, []string{edge.IOUringAuto, edge.IOUringOn, edge.IOUringOff}},
+		"io-uring",
+		"`mode` for Linux's io_uring, which serves connections with fewer system calls: auto (used if the system supports it), on or off",
+	)
 	flags.BoolVar(&s.GoFilters, "go-filters", s.GoFilters, "run filters of class go (standard Go); a running one can block all visits")
 	flags.StringVar(&s.CountryDB, "country-db", s.CountryDB, "`file` in MaxMind's format that maps IP addresses to countries; reloaded when it is replaced")
-	flags.StringVar(&s.AccessLog, "access-log", s.AccessLog, "`file` to log visits to, as one line of JSON each; reopened on SIGHUP; - for standard output, empty for none")
+	flags.StringVar(
+		&s.AccessLog,
+		"access-log",
+		s.AccessLog,
+		"`file` to log visits to, as one line of JSON each; reopened on SIGHUP; - for standard output, empty for none",
+	)
 	flags.IntVar(&s.AccessSample, "access-sample", s.AccessSample, "log one visit in `n`; 0 for every visit")
 	flags.BoolVar(&s.Clicks, "clicks", s.Clicks, "count visits for link statistics; --clicks=false turns this off")
-	flags.IntVar(&s.ClicksDisk, "clicks-disk", s.ClicksDisk, "`megabytes` of disk space in --data for clicks that the control plane has not received yet, and for clicks of the last two days, in case it needs them again")
+	flags.IntVar(
+		&s.ClicksDisk,
+		"clicks-disk",
+		s.ClicksDisk,
+		"`megabytes` of disk space in --data for clicks that the control plane has not received yet, and for clicks of the last two days, in case it needs them again",
+	)
 	flags.Var(list{&s.Uncounted, checkNetwork}, "uncounted", "`networks` such as 10.0.0.0/8 whose visits are not counted, separated by commas")
-	flags.DurationVar(&s.DrainDelay, "drain-delay", s.DrainDelay, "`time`, such as 10s, to keep accepting connections after SIGTERM while /readyz returns 503, so that load balancers notice")
-	flags.DurationVar(&s.LeaseWait, "lease-wait", s.LeaseWait, "longest `time` that a visit to a link with a quota waits for the control plane before the link's when-unsure applies; 0 for 200ms")
-	flags.BoolVar(&s.takeOver, "take-over", false, "take over from the edge that uses this data directory, without dropping a visit: the old edge hands over its addresses and exits")
+	flags.DurationVar(
+		&s.DrainDelay,
+		"drain-delay",
+		s.DrainDelay,
+		"`time`, such as 10s, to keep accepting connections after SIGTERM while /readyz returns 503, so that load balancers notice",
+	)
+	flags.DurationVar(
+		&s.LeaseWait,
+		"lease-wait",
+		s.LeaseWait,
+		"longest `time` that a visit to a link with a quota waits for the control plane before the link's when-unsure applies; 0 for 200ms",
+	)
+	flags.BoolVar(
+		&s.takeOver,
+		"take-over",
+		false,
+		"take over from the edge that uses this data directory, without dropping a visit: the old edge hands over its addresses and exits",
+	)
 	flags.BoolVar(&s.version, "version", false, "print the version and exit")
 	flags.BoolVar(&s.checkConfig, "check-config", false, "check the settings and exit")
-	flags.BoolVar(&s.checkReady, "check-ready", false, "check whether the running edge with these settings is ready, and exit; use it as a container's health check")
+	flags.BoolVar(
+		&s.checkReady,
+		"check-ready",
+		false,
+		"check whether the running edge with these settings is ready, and exit; use it as a container's health check",
+	)
 	flags.BoolVar(&s.example, "example-config", false, "print a configuration file with every key explained and the given flags set, and exit")
 	if err := flags.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {

@@ -257,7 +257,12 @@ func (w words) step(s Step) string {
 	case "refused":
 		return w.say("有 %d 次访问被拒绝了，看看规则和短链的访问限制对不对。", "%d visits were refused. Please check the rules, and which apps the links allow.", s.Visits)
 	case "silent":
-		return w.say("%[2]s之后就没有来自 %[1]s 的访问了，可能域名被它拦截，先去看看。", "There have been no visits from %[1]s since %[2]s: it may be blocking the domain. Please check.", map[bool]string{true: s.Chinese, false: s.English}[w.chinese], w.day(s.Since))
+		return w.say(
+			"%[2]s之后就没有来自 %[1]s 的访问了，可能域名被它拦截，先去看看。",
+			"There have been no visits from %[1]s since %[2]s: it may be blocking the domain. Please check.",
+			map[bool]string{true: s.Chinese, false: s.English}[w.chinese],
+			w.day(s.Since),
+		)
 	case "unseen":
 		switch poster := s.Kept == "poster"; {
 		case poster && s.Since != "":
@@ -269,5 +274,11 @@ func (w words) step(s Step) string {
 		}
 		return w.say("“%s”一直没人点，看看发出去了没有。", "Nobody has opened “%s”: has it been posted?", s.Title)
 	}
-	return w.say("“%[1]s”的 %[2]s 页卖得更好，有 %[3]d%% 的把握，可以全部换成它。", "Page %[2]s of “%[1]s” sells more (%[3]d%% sure): you can send everybody there.", s.Title, s.Target, s.Sure)
+	return w.say(
+		"“%[1]s”的 %[2]s 页卖得更好，有 %[3]d%% 的把握，可以全部换成它。",
+		"Page %[2]s of “%[1]s” sells more (%[3]d%% sure): you can send everybody there.",
+		s.Title,
+		s.Target,
+		s.Sure,
+	)
 }

@@ -24,7 +24,13 @@ func (s *RuleSet) unmatched() []RuleMatch {
 
 // Matched returns what each rule did, given the decisions of both versions on visits, newest first. A rule that decided none, and
 // depends only on who visits, is tried on all known browsers, apps and crawlers.
-func (s *RuleSet) Matched(ctx context.Context, runner Runner, visits []abi.Visit, before, decisions []Decision, platform func(uint8) string) ([]RuleMatch, error) {
+func (s *RuleSet) Matched(
+	ctx context.Context,
+	runner Runner,
+	visits []abi.Visit,
+	before, decisions []Decision,
+	platform func(uint8) string,
+) ([]RuleMatch, error) {
 	matches, judged := s.unmatched(), false
 	for i, d := range decisions {
 		if d.Rule > 0 && int(d.Rule) <= len(matches) && !visits[i].Bot && d.diverts(before[i]) {

@@ -33,7 +33,10 @@ func (r HostRunner) Run(ctx context.Context, module, params []byte, visits []abi
 		}
 		slot.Visit = visits[i]
 		out := slot.Call(chain, 0, params)
-		decisions = append(decisions, Decision{Action: out.Action, URL: string(out.URL), Failed: out.Err != nil, Rule: slot.Rule(chain, 0, params), Counts: slot.Visit.Counts})
+		decisions = append(
+			decisions,
+			Decision{Action: out.Action, URL: string(out.URL), Failed: out.Err != nil, Rule: slot.Rule(chain, 0, params), Counts: slot.Visit.Counts},
+		)
 	}
 	return decisions, nil
 }

@@ -87,10 +87,20 @@ func (k *Kit) Fill(answers map[string]string, at Place) (links, campaigns []map[
 			fields, _ := one.(map[string]any)
 			name, _ := fields[part.id].(string)
 			if name == "" {
-				return nil, nil, link.Refuse(fmt.Sprintf("%s[%d].%s", part.kind, i, part.id), "", "is missing", "every link in a template needs a slug, and every campaign needs a name")
+				return nil, nil, link.Refuse(
+					fmt.Sprintf("%s[%d].%s", part.kind, i, part.id),
+					"",
+					"is missing",
+					"every link in a template needs a slug, and every campaign needs a name",
+				)
 			}
 			if part.kind == "campaigns" && !campaignName.MatchString(name) {
-				return nil, nil, link.Refuse(fmt.Sprintf("campaigns[%d].name", i), name, "is not a name", "use lower-case letters, digits, - and _, starting with a letter")
+				return nil, nil, link.Refuse(
+					fmt.Sprintf("campaigns[%d].name", i),
+					name,
+					"is not a name",
+					"use lower-case letters, digits, - and _, starting with a letter",
+				)
 			}
 			if err := f.grow(part.kind, madeSize); err != nil {
 				return nil, nil, err

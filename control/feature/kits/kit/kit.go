@@ -69,7 +69,12 @@ type Choice struct {
 // Read reads a file and checks that it can be filled in. The error names the field that is wrong.
 func Read(file []byte) (*Kit, error) {
 	if len(file) > MaxSize {
-		return nil, link.Refuse("file", "", fmt.Sprintf("has %d KB", len(file)>>10), fmt.Sprintf("use at most %d, for example with fewer pictures", MaxSize>>10))
+		return nil, link.Refuse(
+			"file",
+			"",
+			fmt.Sprintf("has %d KB", len(file)>>10),
+			fmt.Sprintf("use at most %d, for example with fewer pictures", MaxSize>>10),
+		)
 	}
 	root, err := parse(file)
 	if err != nil {
@@ -77,7 +82,12 @@ func Read(file []byte) (*Kit, error) {
 	}
 	var head struct{ Template int }
 	if err := root.Decode(&head); err == nil && head.Template > Format {
-		return nil, link.Refuse("template", fmt.Sprint(head.Template), "is a newer format than this version can read", "update Suodi, or ask the author for an older file")
+		return nil, link.Refuse(
+			"template",
+			fmt.Sprint(head.Template),
+			"is a newer format than this version can read",
+			"update Suodi, or ask the author for an older file",
+		)
 	} else if err == nil && head.Template < 1 {
 		return nil, link.Refuse("template", "", "is missing", `the first line of the file must be "template: 1"`)
 	}

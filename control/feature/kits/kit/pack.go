@@ -73,7 +73,8 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 		fields, wrong := plain(l)
 		err = errors.Join(err, wrong)
 		for name, value := range fields {
-			if f := link.FieldNamed(name); name != "slug" && name != "url" && (f.Set != link.SetAlways || f.Own || slices.Contains(private, name) || reflect.DeepEqual(value, usual[name])) {
+			if f := link.FieldNamed(name); name != "slug" && name != "url" &&
+				(f.Set != link.SetAlways || f.Own || slices.Contains(private, name) || reflect.DeepEqual(value, usual[name])) {
 				delete(fields, name)
 			}
 		}
@@ -96,7 +97,8 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 			continue
 		}
 		written := []string{example}
-		if bare := withoutScheme(example); bare != example || strings.Contains(bare, ".") && bytes.Contains(text, []byte("://"+bare)) { // with https:// and without
+		if bare := withoutScheme(example); bare != example ||
+			strings.Contains(bare, ".") && bytes.Contains(text, []byte("://"+bare)) { // with https:// and without
 			q.Type, written = "url", []string{"https://" + bare, "http://" + bare, bare}
 		}
 		for _, one := range written {

@@ -157,7 +157,10 @@ func (c *Compactor) expireMinutes(ctx context.Context, now time.Time) error {
 		if err != nil || len(compactions) == 0 {
 			return err
 		}
-		if err := c.propose(ctx, &statepb.Operation{Operation: &statepb.Operation_CompactClicks{CompactClicks: &statepb.CompactClicks{Compactions: compactions}}}); err != nil {
+		if err := c.propose(
+			ctx,
+			&statepb.Operation{Operation: &statepb.Operation_CompactClicks{CompactClicks: &statepb.CompactClicks{Compactions: compactions}}},
+		); err != nil {
 			return err
 		}
 		more = len(compactions) == maxExpiredPerEntry

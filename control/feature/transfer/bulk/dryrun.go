@@ -53,7 +53,10 @@ func (m *importRun) count(ctx context.Context, op *statepb.ImportLinks) error {
 			case was == state.MatchNone:
 				created++
 			case was == state.MatchDeleted:
-				notes = append(notes, &statepb.RowNote{Row: row.GetRow(), Failed: true, Slug: row.GetLink().GetSlug(), Field: "slug", Text: state.SlugOfDeleted})
+				notes = append(
+					notes,
+					&statepb.RowNote{Row: row.GetRow(), Failed: true, Slug: row.GetLink().GetSlug(), Field: "slug", Text: state.SlugOfDeleted},
+				)
 			case m.conflict == statepb.Conflict_CONFLICT_SKIP:
 				skipped++
 			case m.conflict == statepb.Conflict_CONFLICT_UPDATE:

@@ -37,7 +37,12 @@ func (m *URLMove) Normalize() error {
 		*one.url = destination.URL
 	}
 	if strings.HasSuffix(m.From, "/") != strings.HasSuffix(m.To, "/") {
-		return &link.FieldError{Field: "move.to", Value: m.To, Reason: `must end with a slash if and only if "from" does`, Hint: "the rest of the address is appended to it"}
+		return &link.FieldError{
+			Field:  "move.to",
+			Value:  m.To,
+			Reason: `must end with a slash if and only if "from" does`,
+			Hint:   "the rest of the address is appended to it",
+		}
 	}
 	return nil
 }

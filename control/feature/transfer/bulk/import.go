@@ -182,7 +182,10 @@ func (m *importRun) finish(ctx context.Context, err error) error {
 	case errors.Is(err, errCancelled):
 		status, reason, answer = statepb.ImportStatus_IMPORT_STATUS_STOPPED, "cancelled", &Error{Conflict, "the import was cancelled"}
 	case ctx.Err() != nil || isInterrupted(err):
-		status, reason, answer = statepb.ImportStatus_IMPORT_STATUS_STOPPED, "the client disconnected", &Error{Stalled, "the upload of the file was interrupted"}
+		status, reason, answer = statepb.ImportStatus_IMPORT_STATUS_STOPPED, "the client disconnected", &Error{
+			Stalled,
+			"the upload of the file was interrupted",
+		}
 	case isFile:
 		status, reason = statepb.ImportStatus_IMPORT_STATUS_FAILED, file.Error()
 		answer = &Error{Invalid, fmt.Sprintf("the file cannot be read after row %d: %s", file.row, file)}

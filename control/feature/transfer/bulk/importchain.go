@@ -100,7 +100,8 @@ func (m *importRun) followShortLinks(ctx context.Context, rows []*row) error {
 			if !known {
 				if err := m.store.ReadLocal(ctx, func(r raftstore.Reader) error {
 					old, err := state.GetLink(r, key)
-					if grant := m.links.Grant; old != nil && onlyLeads(old) && grant.Reaches(string(key.Domain)) && grant.See.Has(string(key.Domain), old.Space, old.CreatedBy) {
+					if grant := m.links.Grant; old != nil && onlyLeads(old) && grant.Reaches(string(key.Domain)) &&
+						grant.See.Has(string(key.Domain), old.Space, old.CreatedBy) {
 						to = old.URL
 					}
 					return err

@@ -196,7 +196,14 @@ func (m *importRun) add(op *statepb.ImportLinks, row *row, version uint32, hosts
 	if row.Err != nil {
 		note := failure(row.Number, shortened(string(row.Link.Slug)), row.Err)
 		if row.awaits && note.GetField() == "url" {
-			note.Text = sentence(link.Refuse("url", row.Link.URL, "is a short link that does not exist or does more than redirect", "create it first, or enter the address that this link should redirect to"))
+			note.Text = sentence(
+				link.Refuse(
+					"url",
+					row.Link.URL,
+					"is a short link that does not exist or does more than redirect",
+					"create it first, or enter the address that this link should redirect to",
+				),
+			)
 		}
 		op.Notes = append(op.Notes, note)
 		return

@@ -77,8 +77,15 @@ func (r *run) current() *Job {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return &Job{
-		Import: proto.CloneOf(r.job), DryRun: r.dry, Bytes: r.bytes.Load(), Ignored: r.ignored, Understood: r.understood, Columns: r.columns, notes: slices.Clone(r.notes),
-		Samples: slices.Clone(r.samples), Elsewhere: r.elsewhereNow(),
+		Import:     proto.CloneOf(r.job),
+		DryRun:     r.dry,
+		Bytes:      r.bytes.Load(),
+		Ignored:    r.ignored,
+		Understood: r.understood,
+		Columns:    r.columns,
+		notes:      slices.Clone(r.notes),
+		Samples:    slices.Clone(r.samples),
+		Elsewhere:  r.elsewhereNow(),
 	}
 }
 

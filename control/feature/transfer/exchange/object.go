@@ -124,7 +124,10 @@ func (p *picked) pairs(pairs ...string) {
 // losses notes values that cannot be carried over, if they are set.
 func (p *picked) losses(text string, names ...string) {
 	for _, name := range names {
-		if raw := strings.TrimSpace(string(p.object[name])); raw != "" && raw != "null" && raw != "false" && raw != `""` && raw != "{}" && raw != "[]" && raw != "0" {
+		if raw := strings.TrimSpace(
+			string(p.object[name]),
+		); raw != "" && raw != "null" && raw != "false" && raw != `""` && raw != "{}" && raw != "[]" &&
+			raw != "0" {
 			p.row.lose(name, text)
 		}
 	}
@@ -256,7 +259,11 @@ func (p *picked) shortIO() {
 	}
 	p.losses("are destinations by region, which are not carried over", "link_region")
 	utm := &p.row.Link.UTM
-	utm.Source, utm.Medium, utm.Campaign, utm.Term, utm.Content = p.text("utmSource"), p.text("utmMedium"), p.text("utmCampaign"), p.text("utmTerm"), p.text("utmContent")
+	utm.Source, utm.Medium, utm.Campaign, utm.Term, utm.Content = p.text("utmSource"), p.text(
+		"utmMedium",
+	), p.text("utmCampaign"), p.text(
+		"utmTerm",
+	), p.text("utmContent")
 	p.losses("is not carried over", "cloaking", "splitURL", "splitPercent", "ttl")
 }
 

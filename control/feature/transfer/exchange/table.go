@@ -195,7 +195,8 @@ func titlesAbove(lines []string) (titles int, ok bool) {
 		return 0, false
 	}
 	rows := slices.DeleteFunc(slices.Clone(lines[titles:]), func(line string) bool { return line[0] == '#' })
-	return titles, allOf(rows, isRow) && len(rows) >= titles && !slices.ContainsFunc(lines[:titles], func(line string) bool { return strings.ContainsAny(line, "{};") })
+	return titles, allOf(rows, isRow) && len(rows) >= titles &&
+		!slices.ContainsFunc(lines[:titles], func(line string) bool { return strings.ContainsAny(line, "{};") })
 }
 
 // widthOf returns the number of columns of rows, 0 if it differs.

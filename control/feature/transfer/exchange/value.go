@@ -46,11 +46,31 @@ func isFreeRemark(f *link.Field) bool { return f != nil && f.Need == link.Remark
 
 // stateNames maps texts in files to states of links, in addition to truth.
 var stateNames = map[string]link.State{
-	"active": link.StateActive, "enabled": link.StateActive, "live": link.StateActive, "启用": link.StateActive, "正常": link.StateActive, "aktiv": link.StateActive,
-	"paused": link.StatePaused, "disabled": link.StatePaused, "inactive": link.StatePaused, "停用": link.StatePaused, "禁用": link.StatePaused, "暂停": link.StatePaused,
-	"inaktiv": link.StatePaused, "pausiert": link.StatePaused, "deaktiviert": link.StatePaused, "gesperrt": link.StatePaused,
-	"publish": link.StateActive, "published": link.StateActive, "draft": link.StatePaused, "pending": link.StatePaused, "private": link.StatePaused, // of WordPress
-	"archived": link.StateArchived, "归档": link.StateArchived, "archiviert": link.StateArchived, "banned": link.StateBanned,
+	"active":      link.StateActive,
+	"enabled":     link.StateActive,
+	"live":        link.StateActive,
+	"启用":          link.StateActive,
+	"正常":          link.StateActive,
+	"aktiv":       link.StateActive,
+	"paused":      link.StatePaused,
+	"disabled":    link.StatePaused,
+	"inactive":    link.StatePaused,
+	"停用":          link.StatePaused,
+	"禁用":          link.StatePaused,
+	"暂停":          link.StatePaused,
+	"inaktiv":     link.StatePaused,
+	"pausiert":    link.StatePaused,
+	"deaktiviert": link.StatePaused,
+	"gesperrt":    link.StatePaused,
+	"publish":     link.StateActive,
+	"published":   link.StateActive,
+	"draft":       link.StatePaused,
+	"pending":     link.StatePaused,
+	"private":     link.StatePaused, // of WordPress
+	"archived":    link.StateArchived,
+	"归档":          link.StateArchived,
+	"archiviert":  link.StateArchived,
+	"banned":      link.StateBanned,
 }
 
 // stateOf returns the state for a text, which may also be a truth value.

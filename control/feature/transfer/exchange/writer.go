@@ -346,14 +346,24 @@ func (w *Writer) dub(l *link.Link) error {
 // separator, which omitFields counts.
 func (w *Writer) tags(l *link.Link) string {
 	separator := tagSeparators[w.format]
-	return inert(strings.Join(slices.DeleteFunc(slices.Clone(l.Tags), func(tag string) bool { return strings.Contains(tag, strings.TrimSpace(separator)) }), separator))
+	return inert(
+		strings.Join(slices.DeleteFunc(slices.Clone(l.Tags), func(tag string) bool { return strings.Contains(tag, strings.TrimSpace(separator)) }), separator),
+	)
 }
 
 func (w *Writer) cloudflare(l *link.Link) error {
 	flag := func(on bool) string { return strings.ToUpper(strconv.FormatBool(on)) }
 	source, below := strings.CutSuffix(w.bare(l), "/*")
 	below = below || l.Forward.Path
-	return w.fields(source, l.URL, strconv.Itoa(l.Status), flag(l.Forward.Query != "" && l.Forward.Query != "off"), "FALSE", flag(below), flag(below && !l.Forward.Fixed))
+	return w.fields(
+		source,
+		l.URL,
+		strconv.Itoa(l.Status),
+		flag(l.Forward.Query != "" && l.Forward.Query != "off"),
+		"FALSE",
+		flag(below),
+		flag(below && !l.Forward.Fixed),
+	)
 }
 
 // rule writes a link as a line of rules.

@@ -81,7 +81,10 @@ func (w *Writer) xlsx(l *link.Link) error {
 	}
 	date := func(column int, at *time.Time) {
 		if at != nil && !at.IsZero() {
-			cells[column] = excelize.Cell{StyleID: w.book.date, Value: at.In(w.book.zone(l.Domain)).Truncate(time.Second)} // readers round what the format does not show
+			cells[column] = excelize.Cell{
+				StyleID: w.book.date,
+				Value:   at.In(w.book.zone(l.Domain)).Truncate(time.Second),
+			} // readers round what the format does not show
 		}
 	}
 	for i := range tableFields {

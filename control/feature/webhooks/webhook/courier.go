@@ -73,7 +73,15 @@ type result struct {
 }
 
 func newCourier(d *Dispatcher, o Outbox) *courier {
-	c := &courier{Dispatcher: d, outbox: o, stopped: make(chan struct{}), ended: make(chan struct{}), results: make(chan result, mostAtOnce), noted: make(chan error, 1), atOnce: 1}
+	c := &courier{
+		Dispatcher: d,
+		outbox:     o,
+		stopped:    make(chan struct{}),
+		ended:      make(chan struct{}),
+		results:    make(chan result, mostAtOnce),
+		noted:      make(chan error, 1),
+		atOnce:     1,
+	}
 	if c.parallel() {
 		c.atOnce = firstAtOnce
 	}
@@ -207,7 +215,10 @@ func (c *courier) refill(ctx context.Context) {
 				return
 			}
 			c.read = w.Number
-			c.notes.Tries = append(c.notes.Tries, Try{Number: w.Number, Done: true, Delivery: &statepb.Delivery{Event: w.Event, Error: errUnknown.Error(), GivenUp: true}})
+			c.notes.Tries = append(
+				c.notes.Tries,
+				Try{Number: w.Number, Done: true, Delivery: &statepb.Delivery{Event: w.Event, Error: errUnknown.Error(), GivenUp: true}},
+			)
 			continue
 		}
 		c.read = w.Number

@@ -103,7 +103,20 @@ func PayloadOf(e *statepb.Event) Payload {
 		p.All = append(p.All, Slugs{s.GetDomain(), s.GetSlugs()})
 	}
 	for _, l := range e.GetLinks() {
-		p.Links = append(p.Links, Link{Domain: l.GetDomain(), Slug: l.GetSlug(), URL: l.GetUrl(), Title: l.GetTitle(), People: l.GetPeople(), Bots: l.GetBots(), Slots: slotsOf(l), Posts: postsOf(l), Text: l.GetText()})
+		p.Links = append(
+			p.Links,
+			Link{
+				Domain: l.GetDomain(),
+				Slug:   l.GetSlug(),
+				URL:    l.GetUrl(),
+				Title:  l.GetTitle(),
+				People: l.GetPeople(),
+				Bots:   l.GetBots(),
+				Slots:  slotsOf(l),
+				Posts:  postsOf(l),
+				Text:   l.GetText(),
+			},
+		)
 	}
 	return p
 }

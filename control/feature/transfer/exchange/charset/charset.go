@@ -54,9 +54,26 @@ func (e Encoding) String() string {
 
 // aliases maps other names of encodings, in normal form.
 var aliases = map[string]string{
-	"gbk": "gb18030", "gb2312": "gb18030", "cp936": "gb18030", "windows936": "gb18030", "cp950": "big5", "big5hkscs": "big5",
-	"sjis": "shiftjis", "cp932": "shiftjis", "windows31j": "shiftjis", "latin1": "windows1252", "iso88591": "windows1252", "cp1252": "windows1252", "ansi": "windows1252",
-	"cp949": "euckr", "uhc": "euckr", "cp1251": "windows1251", "cp1250": "windows1250", "macroman": "macintosh", "mac": "macintosh", "cp850": "ibm850",
+	"gbk":        "gb18030",
+	"gb2312":     "gb18030",
+	"cp936":      "gb18030",
+	"windows936": "gb18030",
+	"cp950":      "big5",
+	"big5hkscs":  "big5",
+	"sjis":       "shiftjis",
+	"cp932":      "shiftjis",
+	"windows31j": "shiftjis",
+	"latin1":     "windows1252",
+	"iso88591":   "windows1252",
+	"cp1252":     "windows1252",
+	"ansi":       "windows1252",
+	"cp949":      "euckr",
+	"uhc":        "euckr",
+	"cp1251":     "windows1251",
+	"cp1250":     "windows1250",
+	"macroman":   "macintosh",
+	"mac":        "macintosh",
+	"cp850":      "ibm850",
 }
 
 func normal(name string) string {

@@ -76,7 +76,10 @@ func Check(head []byte) (is bool, err error) {
 		return false, errPDF
 	case begins("\x89PNG", "\xff\xd8\xff", "GIF8"):
 		return false, errPicture
-	case strings.HasPrefix(text, "<!doctype html"), strings.HasPrefix(text, "<html"), strings.HasPrefix(text, "<table"), strings.HasPrefix(text, "<?xml") && strings.Contains(text, "workbook"):
+	case strings.HasPrefix(text, "<!doctype html"),
+		strings.HasPrefix(text, "<html"),
+		strings.HasPrefix(text, "<table"),
+		strings.HasPrefix(text, "<?xml") && strings.Contains(text, "workbook"):
 		return false, errPage
 	}
 	return false, nil
