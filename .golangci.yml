@@ -96,6 +96,11 @@ linters:
           control/feature/groups/groupcode|\
           control/feature/groups/livecode|\
           control/feature/groups/posting|\
+          control/feature/links|\
+          control/feature/links/guest|\
+          control/feature/links/linkhistory|\
+          control/feature/links/listing|\
+          control/feature/links/newlink|\
           control/lib/repeat|\
           control/protocol/feed/explain|\
           edge/answer|\

@@ -127,6 +127,7 @@ func calledName(call *ast.CallExpr) string {
 // speaking names the packages of rules all of whose errors are shown to users as they are.
 var speaking = []string{
 	"commission",
+	"linkhistory",
 	"orderfile",
 	"question",
 }

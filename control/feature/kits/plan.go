@@ -17,6 +17,7 @@ import (
 	"suodi/control/feature/kits/kit"
 	"suodi/control/feature/kits/kituse"
 	"suodi/control/feature/links"
+	"suodi/control/feature/links/newlink"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -167,7 +168,7 @@ func (s *Service) newLink(ctx context.Context, p *plan, fields map[string]any) (
 
 // addLink adds the link with an index in the kit, and the pictures of its week.
 func (p *plan) addLink(l *link.Link, index int) {
-	p.operations = append(p.operations, links.CreateOperation(l, false, index))
+	p.operations = append(p.operations, newlink.Operation(l, false, index))
 	p.use.Links = append(p.use.Links, l.Key().String())
 	if l.Week == nil {
 		return

@@ -34,8 +34,9 @@ func (s *Service) lookUpDestination(ctx context.Context, in *LinkPath) (*lookUpO
 		return nil, err
 	}
 	out := &lookUpOutput{}
-	if to, err := link.ParseDestination(l.URL, link.DestinationPolicy{}); err == nil && s.lookUp != nil {
-		out.Body.Gone = endpoint.ToReader(ctx, s.lookUp.Look(ctx, to.URL))
+	destination, err := link.ParseDestination(l.URL, link.DestinationPolicy{})
+	if err == nil && s.lookUp != nil {
+		out.Body.Gone = endpoint.ToReader(ctx, s.lookUp.Look(ctx, destination.URL))
 	}
 	return out, nil
 }
@@ -45,5 +46,6 @@ func newLookUp(transport http.RoundTripper, agent string) *linkcheck.Checker {
 	if transport == nil {
 		return nil
 	}
-	return linkcheck.New(linkcheck.Config{Transport: transport, Agent: agent, Timeout: lookUpTimeout, Pause: time.Millisecond})
+	config := linkcheck.Config{Transport: transport, Agent: agent, Timeout: lookUpTimeout, Pause: time.Millisecond}
+	return linkcheck.New(config)
 }

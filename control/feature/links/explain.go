@@ -31,13 +31,15 @@ type ExplainFields struct {
 	Visit         uint64     `json:"visit,omitempty" maximum:"1000000000000" doc:"Number of this visit to the link, counting from 1, for routes that depend on it; default: the next number."`
 }
 
+// ExplainInput asks how an edge would handle a visit to a link.
 type ExplainInput struct {
 	LinkPath
 	Edge string `query:"edge" maxLength:"128" doc:"Id of the edge that explains the visit; default: any."`
 	Body ExplainFields
 }
 
-type explainOutput struct {
+// ExplainOutput is what an edge says about a visit.
+type ExplainOutput struct {
 	Body feed.Explanation
 }
 
@@ -67,37 +69,52 @@ func (s *Service) registerExplanations(to *endpoint.Operations) {
 	), s.signExplain)
 }
 
+// CountryCode matches the codes of countries, as visits have them.
 var CountryCode = regexp.MustCompile(`^[A-Z]{2}$`)
 
-func (s *Service) Explain(ctx context.Context, in *ExplainInput) (*explainOutput, error) {
+// visitTo checks the fields, and returns the visit to a link that they describe.
+func (f *ExplainFields) visitTo(key link.Key) (*feedpb.ExplainVisit, error) {
+	if f.Country != "" && !CountryCode.MatchString(f.Country) {
+		return nil, endpoint.InvalidField("country", f.Country, "must be two capital letters, such as CN")
+	}
+	if _, err := netip.ParseAddr(f.IP); f.IP != "" && err != nil {
+		return nil, endpoint.InvalidField("ip", f.IP, "is not an IP address")
+	}
+	visit := &feedpb.ExplainVisit{
+		Domain:        string(key.Domain),
+		Slug:          string(key.Slug),
+		UserAgent:     f.UserAgent,
+		RequestedWith: f.RequestedWith,
+		Country:       f.Country,
+		Ip:            f.IP,
+		Language:      f.Language,
+		Referrer:      f.Referrer,
+		Query:         f.Query,
+		Visit:         f.Visit,
+	}
+	if f.Time != nil {
+		visit.Time = f.Time.Unix()
+	}
+	return visit, nil
+}
+
+// Explain asks an edge how it would handle a visit.
+func (s *Service) Explain(ctx context.Context, in *ExplainInput) (*ExplainOutput, error) {
 	key, err := in.Key()
 	if err != nil {
 		return nil, err
 	}
-	visit := &feedpb.ExplainVisit{
-		Domain: string(key.Domain), Slug: string(key.Slug), UserAgent: in.Body.UserAgent, RequestedWith: in.Body.RequestedWith,
-		Country: in.Body.Country, Ip: in.Body.IP, Language: in.Body.Language, Referrer: in.Body.Referrer, Query: in.Body.Query,
-		Visit: in.Body.Visit,
-	}
-	if in.Body.Country != "" && !CountryCode.MatchString(in.Body.Country) {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "country", in.Body.Country, "must be two capital letters, such as CN")
-	}
-	if in.Body.IP != "" {
-		if _, err := netip.ParseAddr(in.Body.IP); err != nil {
-			return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "ip", in.Body.IP, "is not an IP address")
-		}
+	visit, err := in.Body.visitTo(key)
+	if err != nil {
+		return nil, err
 	}
 	if !endpoint.CallerOf(ctx).SeesClicks() {
-		visit.Visit = max(visit.Visit, 1) // the next number would say how many visits there were
-	}
-	if in.Body.Time != nil {
-		visit.Time = in.Body.Time.Unix()
+		visit.Visit = max(visit.Visit, 1) // The next number would say how many visits there were.
 	}
 	ctx, cancel := context.WithTimeout(ctx, explainTimeout)
 	defer cancel()
-	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
-		visit.NextVisit, err = state.NextVisit(r, key)
-		return err
+	visit.NextVisit, err = endpoint.Local(ctx, s.Core, func(r raftstore.Reader) (uint64, error) {
+		return state.NextVisit(r, key)
 	})
 	if err != nil {
 		return nil, err
@@ -106,7 +123,7 @@ func (s *Service) Explain(ctx context.Context, in *ExplainInput) (*explainOutput
 	if err != nil {
 		return nil, err
 	}
-	out := &explainOutput{}
+	out := &ExplainOutput{}
 	if err := json.Unmarshal(answer.GetExplanation(), &out.Body); err != nil {
 		return nil, fmt.Errorf("the edge's explanation cannot be read: %w", err)
 	}
@@ -119,30 +136,31 @@ func (s *Service) Explain(ctx context.Context, in *ExplainInput) (*explainOutput
 // checkExplained refuses an explanation about a link that the caller may not see. An edge finds links by more than
 // their exact slugs, so what counts is the link that it found. An older edge does not name it: its explanation is
 // shown only if it found nothing, or if the slug that was asked for is that of a visible link.
-func (s *Service) checkExplained(ctx context.Context, asked link.Key, e *feed.Explanation) error {
+func (s *Service) checkExplained(ctx context.Context, asked link.Key, explanation *feed.Explanation) error {
 	grant := endpoint.CallerOf(ctx).Grant()
-	if !grant.Limited() || e.Link == "" && e.Answer == "not-found" {
+	foundNothing := explanation.Link == "" && explanation.Answer == "not-found"
+	if !grant.Limited() || foundNothing {
 		return nil
 	}
-	found := link.Key{Domain: cmp.Or(link.Domain(e.Domain), asked.Domain), Slug: cmp.Or(link.Slug(e.Link), asked.Slug)}
+	found := link.Key{
+		Domain: cmp.Or(link.Domain(explanation.Domain), asked.Domain),
+		Slug:   cmp.Or(link.Slug(explanation.Link), asked.Slug),
+	}
 	if grant.See == nil {
 		return grant.Permit(string(found.Domain))
 	}
 	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
 		visible, _, err := state.Reaches(r, found, grant.Visible())
-		if err == nil && !visible {
-			return endpoint.Problem(http.StatusNotFound, "there is no link "+asked.String()+", or you do not have access to it")
+		if err != nil || visible {
+			return err
 		}
-		return err
+		return endpoint.Problem(http.StatusNotFound,
+			"there is no link "+asked.String()+", or you do not have access to it")
 	})
 }
 
 func (s *Service) signExplain(ctx context.Context, in *explainHeaderInput) (*explainHeaderOutput, error) {
-	var secret []byte
-	err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
-		secret, err = state.Secret(r)
-		return err
-	})
+	secret, err := endpoint.Local(ctx, s.Core, state.Secret)
 	if err != nil {
 		return nil, err
 	}

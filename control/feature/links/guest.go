@@ -1,29 +1,13 @@
 package links
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"net/http"
-	"net/netip"
-	"net/url"
-	"slices"
-	"strings"
 	"time"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/lib/dial"
-	"suodi/control/protocol/feed"
-	"suodi/control/protocol/link"
-	"suodi/control/state"
+	"suodi/control/feature/links/guest"
 	"suodi/control/state/catalog"
-	"suodi/control/state/statepb"
-	"suodi/raftstore"
-)
-
-const (
-	// guestLife is how long the links of guests work.
-	guestLife = "+180d"
 )
 
 // guestDomain is a domain on which everybody may make links.
@@ -50,37 +34,6 @@ type guestLink struct {
 	ShortURL string    `json:"short_url" doc:"URL that visitors open."`
 	URL      string    `json:"url" doc:"Destination URL."`
 	EndsAt   time.Time `json:"ends_at" doc:"When it stops working."`
-}
-
-type createReportInput struct {
-	Body struct {
-		Domain string `json:"domain" maxLength:"253"`
-		Slug   string `json:"slug" maxLength:"1024"`
-		Reason string `json:"reason" enum:"fraud,spam,illegal,other" doc:"What is wrong with the link."`
-		Text   string `json:"text,omitempty" maxLength:"1000" doc:"More details."`
-	}
-}
-
-// reportBody is what visitors have reported about a link.
-type reportBody struct {
-	Link      LinkBody  `json:"link"`
-	Slug      string    `json:"slug" doc:"Slug under which the link was reported; pass it to DELETE /v1/reports."`
-	Reason    string    `json:"reason" enum:"fraud,spam,illegal,other" doc:"Reason given in the last report."`
-	Text      string    `json:"text"`
-	Count     uint32    `json:"count" doc:"Number of reports."`
-	CreatedAt time.Time `json:"created_at" doc:"Time of the first report."`
-	UpdatedAt time.Time `json:"updated_at" doc:"Time of the last report."`
-}
-
-type listReportsOutput struct {
-	Body struct {
-		Reports []reportBody `json:"reports" doc:"The link with the most reports first."`
-	}
-}
-
-type deleteReportInput struct {
-	LinkPath
-	endpoint.WriteInput
 }
 
 func (s *Service) registerGuests(to *endpoint.Operations) {
@@ -116,155 +69,62 @@ func (s *Service) registerGuests(to *endpoint.Operations) {
 // asGuest returns a context in which a link can be made on a domain that is open to guests, the first one if
 // name is empty.
 func (s *Service) asGuest(ctx context.Context, name string) (context.Context, *catalog.Checker, error) {
-	d, err := s.LatestChecker(ctx)
+	checker, err := s.LatestChecker(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	open := openDomains(d.View)
-	i := slices.IndexFunc(open, func(g guestDomain) bool { return name == "" || g.Name == name })
-	if i < 0 {
+	domain, isOpen := guest.Domain(checker.View, name)
+	if !isOpen {
 		return nil, nil, endpoint.Problem(http.StatusForbidden, "guests cannot do this here; sign in first")
 	}
-	c := endpoint.CallerOf(ctx)
-	if err := s.LimitGuest(c); err != nil {
+	caller := endpoint.CallerOf(ctx)
+	if err := s.LimitGuest(caller); err != nil {
 		return nil, nil, err
 	}
-	visitor := c.AsGuest(open[i].Name)
-	return endpoint.WithCaller(ctx, visitor), d.NewChecker(visitor.Grant()), nil
-}
-
-func openDomains(v *catalog.View) []guestDomain {
-	open := []guestDomain{}
-	for _, name := range slices.Sorted(maps.Keys(v.Domains)) {
-		if v.Domains[name].GetGuestUrl() != "" {
-			open = append(open, guestDomain{string(name), v.BaseURL(name)})
-		}
-	}
-	return open
+	visitor := caller.AsGuest(string(domain))
+	return endpoint.WithCaller(ctx, visitor), checker.NewChecker(visitor.Grant()), nil
 }
 
 func (s *Service) listGuestDomains(ctx context.Context, _ *struct{}) (*listGuestDomainsOutput, error) {
-	d, err := s.LocalChecker(ctx)
+	checker, err := s.LocalChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
 	out := &listGuestDomainsOutput{}
-	out.Body.Domains = openDomains(d.View)
+	out.Body.Domains = []guestDomain{}
+	for _, name := range guest.Domains(checker.View) {
+		out.Body.Domains = append(out.Body.Domains, guestDomain{Name: string(name), BaseURL: checker.BaseURL(name)})
+	}
 	return out, nil
 }
 
 func (s *Service) createGuestLink(ctx context.Context, in *createGuestLinkInput) (*endpoint.Output[guestLink], error) {
-	if !isPublic(in.Body.URL) {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "url", in.Body.URL, "is not on the public internet")
+	destination := in.Body.URL
+	if guest.IsPrivate(destination) {
+		return nil, endpoint.InvalidField("url", destination, "is not on the public internet")
 	}
-	ctx, d, err := s.asGuest(ctx, in.Body.Domain)
+	ctx, checker, err := s.asGuest(ctx, in.Body.Domain)
 	if err != nil {
 		return nil, err
 	}
-	blocked, err := s.isBlocked(ctx, in.Body.URL)
+	blocked, err := endpoint.Latest(ctx, s.Core, s.Catalog.Blocked)
 	if err != nil {
 		return nil, err
 	}
-	if blocked {
-		return nil, endpoint.FieldProblem(http.StatusUnprocessableEntity, "url", in.Body.URL, "is on a block list; links cannot point to it")
-	}
-	fields := &NewLink{}
-	fields.URL, fields.Domain, fields.NotAfter = in.Body.URL, d.Grant.Domains[0], guestLife
-	made, err := s.create(ctx, endpoint.NewRequest(endpoint.WriteInput{}, http.StatusCreated), d, fields)
+	isBlocked, err := guest.IsBlocked(blocked, destination)
 	if err != nil {
 		return nil, err
 	}
-	l := ShowLink(d.View, state.ToLink(made.GetLink(), feed.ToRevision(made.GetRevision())))
-	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusCreated}, guestLink{l.ShortURL, l.URL, *l.NotAfter}), nil
-}
-
-// isPublic reports whether the host of a URL can be one of the public internet: neither a private address nor
-// a name without a dot. What a name stands for is not looked up.
-func isPublic(text string) bool {
-	at, err := url.Parse(strings.TrimSpace(text))
-	if err != nil || at.Host == "" {
-		return true // says the check of destinations
+	if isBlocked {
+		return nil, endpoint.InvalidField("url", destination, "is on a block list; links cannot point to it")
 	}
-	if address, err := netip.ParseAddr(at.Hostname()); err == nil {
-		return dial.Public(address)
-	}
-	return strings.Contains(at.Hostname(), ".")
-}
-
-func (s *Service) createReport(ctx context.Context, in *createReportInput) (*struct{}, error) {
-	key, err := LinkPath{in.Body.Domain, in.Body.Slug}.Key()
+	fields := catalog.LinkFields{URL: destination, Domain: checker.Grant.Domains[0], NotAfter: guest.Life}
+	request := endpoint.NewRequest(endpoint.WriteInput{}, http.StatusCreated)
+	outcome, err := s.createWith(ctx, request, checker, &NewLink{LinkFields: fields})
 	if err != nil {
 		return nil, err
 	}
-	text, wrong := link.CleanText("text", in.Body.Text, 1000)
-	if wrong != nil {
-		return nil, wrong
-	}
-	if ctx, _, err = s.asGuest(ctx, string(key.Domain)); err != nil {
-		return nil, err
-	}
-	l, _, err := s.ReadLink(ctx, key)
-	if err != nil {
-		return nil, err
-	}
-	_, _, err = s.Change(ctx, endpoint.NewRequest(endpoint.WriteInput{}, http.StatusNoContent), &statepb.Operation{Operation: &statepb.Operation_PutReport{PutReport: &statepb.PutReport{
-		Report: &statepb.Report{Name: l.Key().String(), Domain: string(l.Domain), Slug: string(l.Slug), Reason: in.Body.Reason, Text: text},
-	}}})
-	return nil, err
-}
-
-func (s *Service) listReports(ctx context.Context, _ *struct{}) (*listReportsOutput, error) {
-	out := &listReportsOutput{}
-	out.Body.Reports = []reportBody{}
-	grant := endpoint.CallerOf(ctx).Grant()
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		view, err := s.Catalog.Read(r)
-		if err != nil {
-			return err
-		}
-		return state.EachReport(r, func(one *statepb.Report, l *link.Link) {
-			if grant.Reaches(string(l.Domain)) && grant.Change.Has(string(l.Domain), l.Space, l.CreatedBy) {
-				out.Body.Reports = append(out.Body.Reports, reportBody{
-					ShowLink(view, l), one.GetSlug(), one.GetReason(), one.GetText(), one.GetCount(), endpoint.Time(one.GetCreatedAt()), endpoint.Time(one.GetUpdatedAt()),
-				})
-			}
-		})
-	})
-	slices.SortStableFunc(out.Body.Reports, func(a, b reportBody) int { return cmp.Compare(b.Count, a.Count) })
-	return out, err
-}
-
-func (s *Service) deleteReport(ctx context.Context, in *deleteReportInput) (*endpoint.ChangeResult, error) {
-	key, err := in.Key()
-	if err != nil {
-		return nil, err
-	}
-	_, w, err := s.Change(ctx, endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/reports", key.String()), &statepb.Operation{
-		Operation: &statepb.Operation_DeleteReport{DeleteReport: &statepb.DeleteReport{Name: key.String()}},
-	})
-	if err != nil {
-		return nil, err
-	}
-	w.ETag = ""
-	return &w, nil
-}
-
-// isBlocked reports whether a destination is on a block list, whatever its scheme.
-func (s *Service) isBlocked(ctx context.Context, url string) (bool, error) {
-	scheme, _, _ := strings.Cut(url, ":")
-	destination, err := link.ParseDestination(url, link.DestinationPolicy{Schemes: []string{scheme}})
-	if err != nil {
-		return false, err
-	}
-	blocked := false
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		set, err := s.Catalog.Blocked(r)
-		if err != nil {
-			return err
-		}
-		rule, _, _ := set.Match([]byte(destination.URL))
-		blocked = rule != nil
-		return nil
-	})
-	return blocked, err
+	created := showOutcome(checker.View, outcome)
+	body := guestLink{ShortURL: created.ShortURL, URL: created.URL, EndsAt: *created.NotAfter}
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusCreated}, body), nil
 }

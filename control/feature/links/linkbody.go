@@ -5,10 +5,13 @@ import (
 	"time"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/links/listing"
 	"suodi/control/protocol/clicks"
+	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
+	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
 
@@ -34,52 +37,15 @@ type linkClicks struct {
 	Days   []uint64 `json:"days" doc:"Clicks by people on each of the 30 days, today last."`
 }
 
-// ShowClicks sets Clicks. now is in the domain's time zone. As wherever periods are compared, the day before the
-// 30 ends at this hour, like today.
+// ShowClicks sets Clicks. The time is in the domain's zone.
 func (l *LinkBody) ShowClicks(r raftstore.Reader, days state.ClickDays, now time.Time) error {
-	id, err := state.ParseID(l.ID)
-	if err != nil {
-		return err
-	}
-	today, hour := clicks.DayOf(now)
-	l.Clicks = &linkClicks{Days: make([]uint64, listedDays)}
-	var part uint64 // of Before, on its last day
-	err = state.EachRecentDay(r, id, func(day clicks.Day, count clicks.Count) {
-		switch ago := int(today) - int(day); {
-		case ago >= 2*listedDays:
-		case ago >= listedDays:
-			l.Clicks.Before += count.People
-			if ago == listedDays {
-				part = count.People
-			}
-		default:
-			l.Clicks.People, l.Clicks.Bots = l.Clicks.People+count.People, l.Clicks.Bots+count.Bots
-			l.Clicks.Days[listedDays-1-max(0, ago)] += count.People
-		}
-	})
-	if err != nil || part == 0 {
-		return err
-	}
-	for _, subject := range l.Subjects() {
-		body, err := days.Read(clicks.Head{Day: today - listedDays, Subject: subject}, clicks.Part{})
-		if err != nil {
-			return err
-		}
-		for _, count := range body.Hours[hour+1:] {
-			later := min(count.People, part)
-			part, l.Clicks.Before = part-later, l.Clicks.Before-later
-		}
-	}
-	return nil
+	recent, err := listing.ClicksOf(r, days, &l.Link, now)
+	l.Clicks = (*linkClicks)(recent)
+	return err
 }
 
 // Subjects returns the subjects that count the link's clicks at present.
-func (l *LinkBody) Subjects() (subjects []clicks.Subject) {
-	for _, slug := range append([]string{string(l.Slug)}, l.Aliases...) {
-		subjects = append(subjects, clicks.Subject{Kind: clicks.OfLink, Domain: l.Domain, Name: slug})
-	}
-	return subjects
-}
+func (l *LinkBody) Subjects() []clicks.Subject { return listing.Subjects(&l.Link) }
 
 // deadBody is since when and why a destination is considered dead.
 type deadBody struct {
@@ -87,35 +53,40 @@ type deadBody struct {
 	Reason string    `json:"reason" doc:"Result of the last failed check."`
 }
 
-// showDead sets Dead if the link's destination is dead. Old results are ignored once the
-// domain's checks are turned off.
-func (l *LinkBody) showDead(r raftstore.Reader, v *catalog.View) error {
-	if !v.Domains[l.Domain].GetCheckDestinations() {
-		return nil
-	}
-	h, err := state.Health(r, l.ID)
-	if h.GetFailures() >= state.DeadAfter {
-		l.Dead = &deadBody{Since: time.Unix(0, h.GetSince()).UTC(), Reason: h.GetReason()}
-	}
+// showDead sets Dead if the link's destination is dead.
+func (l *LinkBody) showDead(r raftstore.Reader, view *catalog.View) error {
+	death, err := listing.DeathOf(r, view, &l.Link)
+	l.Dead = (*deadBody)(death)
 	return err
 }
 
 // ShowLink returns a link as the API returns it.
-func ShowLink(v *catalog.View, l *link.Link) LinkBody {
-	body := LinkBody{Link: *l, Warnings: []string{}}
-	body.Filters, body.Space, body.CreatedByName = v.ShowBindings(l.Filters), v.ShowSpace(l.Space), v.Actors[l.CreatedBy]
-	body.ShortURL = v.BaseURL(l.Domain) + "/" + l.Slug.Escaped()
+func ShowLink(view *catalog.View, l *link.Link) LinkBody {
+	body := LinkBody{
+		Link:          *l,
+		CreatedByName: view.Actors[l.CreatedBy],
+		ShortURL:      view.BaseURL(l.Domain) + "/" + l.Slug.Escaped(),
+		Warnings:      []string{},
+	}
+	body.Filters = view.ShowBindings(l.Filters)
+	body.Space = view.ShowSpace(l.Space)
 	if destination, err := link.ParseDestination(l.URL, link.DestinationPolicy{}); err == nil {
-		body.URLHost, body.MixedHosts = destination.HostUnicode, destination.MixedScript
-		body.Warnings, body.LooksLike = v.Warnings(destination)
+		body.URLHost = destination.HostUnicode
+		body.MixedHosts = destination.MixedScript
+		body.Warnings, body.LooksLike = view.Warnings(destination)
 	}
 	return body
 }
 
-// named adds the name of who made the link, if that is the caller: the view that it was checked against may
+// showOutcome returns the link that an operation has stored or found.
+func showOutcome(view *catalog.View, outcome *statepb.Outcome) LinkBody {
+	return ShowLink(view, state.ToLink(outcome.GetLink(), feed.ToRevision(outcome.GetRevision())))
+}
+
+// nameCreator adds the name of who made the link, if that is the caller: the view that it was checked against may
 // be older than they are.
-func (l *LinkBody) named(c endpoint.Caller) {
-	if l.CreatedBy == c.ID() && l.CreatedByName == "" {
-		l.CreatedByName = cmp.Or(c.User().GetName(), c.TokenName())
+func (l *LinkBody) nameCreator(caller endpoint.Caller) {
+	if l.CreatedBy == caller.ID() && l.CreatedByName == "" {
+		l.CreatedByName = cmp.Or(caller.User().GetName(), caller.TokenName())
 	}
 }

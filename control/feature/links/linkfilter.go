@@ -2,11 +2,11 @@ package links
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/links/listing"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
@@ -26,28 +26,48 @@ type LinkFilter struct {
 	Text     string   `query:"q" json:"q,omitempty" maxLength:"200" doc:"Only links with this text in a slug, the URL, the title or another descriptive field, ignoring case and diacritics. Lists also accept a complete short URL."`
 }
 
-// query returns the filter as a query of the state, limited to the domains of a grant.
-func (f LinkFilter) query(grant auth.Grant) (q state.LinkQuery, err error) {
-	q = state.LinkQuery{Tag: f.Tag, Tags: f.Tags, Campaign: f.Campaign, Guard: f.Guard, Text: state.Searchable(strings.TrimSpace(f.Text)), Within: grant.Domains, See: grant.See, Space: f.Space}
+// query returns the filter as a query of the state, limited to what a grant sees. It leaves Person out.
+func (f LinkFilter) query(grant auth.Grant) (query state.LinkQuery, err error) {
+	query = state.LinkQuery{
+		Tag:      f.Tag,
+		Tags:     f.Tags,
+		Campaign: f.Campaign,
+		Guard:    f.Guard,
+		Space:    f.Space,
+		Text:     state.Searchable(strings.TrimSpace(f.Text)),
+		Within:   grant.Domains,
+		See:      grant.See,
+	}
 	if f.State != "" {
-		if err := q.State.UnmarshalText([]byte(f.State)); err != nil {
-			return q, err
+		if err := query.State.UnmarshalText([]byte(f.State)); err != nil {
+			return query, err
 		}
 	}
 	if f.Host != "" {
-		host, err := link.ParseDestination("https://"+strings.TrimPrefix(f.Host, "*."), link.DestinationPolicy{})
-		if err != nil || strings.ContainsAny(f.Host, "/?#@") {
-			return q, &link.FieldError{Field: "host", Value: f.Host, Reason: "is not a host", Hint: "use one like example.com"}
+		query.Host, err = parseHost(f.Host)
+		if err != nil {
+			return query, err
 		}
-		q.Host = string(host.Host)
 	}
 	if f.Domain == "" {
-		return q, nil
+		return query, nil
 	}
-	if q.Domain, err = link.ParseDomain(f.Domain); err != nil {
-		return q, err
+	query.Domain, err = link.ParseDomain(f.Domain)
+	if err != nil {
+		return query, err
 	}
-	return q, grant.Permit(string(q.Domain))
+	return query, grant.Permit(string(query.Domain))
+}
+
+// parseHost returns a host as destinations have it. A leading "*." is allowed, since subdomains match anyway.
+func parseHost(text string) (string, error) {
+	destination, err := link.ParseDestination("https://"+strings.TrimPrefix(text, "*."), link.DestinationPolicy{})
+	if err != nil || strings.ContainsAny(text, "/?#@") {
+		return "", &link.FieldError{
+			Field: "host", Value: text, Reason: "is not a host", Hint: "use one like example.com",
+		}
+	}
+	return string(destination.Host), nil
 }
 
 // LinkPage selects a page of a list.
@@ -57,62 +77,49 @@ type LinkPage struct {
 }
 
 // QueryOf returns a filter as a query of the state, limited to the links that the caller may see.
-func (s *Service) QueryOf(ctx context.Context, f LinkFilter) (state.LinkQuery, error) {
-	c := endpoint.CallerOf(ctx)
-	q, err := f.query(c.Grant())
-	if err != nil || f.Person == "" {
-		return q, err
+func (s *Service) QueryOf(ctx context.Context, filter LinkFilter) (state.LinkQuery, error) {
+	query, err := filter.query(endpoint.CallerOf(ctx).Grant())
+	if err != nil || filter.Person == "" {
+		return query, err
 	}
-	if f.Person == endpoint.GuestID {
-		q.People = []string{endpoint.GuestID}
-		return q, nil
+	query.People, err = s.makersNamed(ctx, filter.Person)
+	return query, err
+}
+
+// makersNamed returns the ids that the person of a filter stands for.
+func (s *Service) makersNamed(ctx context.Context, person string) ([]string, error) {
+	caller := endpoint.CallerOf(ctx)
+	switch {
+	case person == endpoint.GuestID:
+		return []string{endpoint.GuestID}, nil
+	case person == "me" && caller.User() != nil:
+		return state.OwnIDs(caller.User()), nil
+	case person == "me":
+		return []string{caller.ID()}, nil
 	}
-	if f.Person == "me" {
-		q.People = []string{c.ID()}
-		if c.User() != nil {
-			q.People = state.OwnIDs(c.User())
-		}
-		return q, nil
-	}
-	return q, s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		u, err := state.FindUser(r, f.Person)
-		if err != nil {
-			return err
-		}
-		if u != nil {
-			q.People = state.OwnIDs(u.User)
-			return nil
-		}
+	return endpoint.Local(ctx, s.Core, func(r raftstore.Reader) ([]string, error) {
 		view, err := s.Catalog.Read(r)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		for id, name := range view.Actors { // services, and those who have left
-			if id == f.Person || name == f.Person {
-				q.People = append(q.People, id)
-			}
-		}
-		if len(q.People) == 0 {
-			return &link.FieldError{Field: "person", Value: f.Person, Reason: "is not a user or service", Hint: "use an id or a name as shown in lists, or me"}
-		}
-		slices.Sort(q.People)
-		return nil
+		return listing.MakersNamed(r, view, person)
 	})
 }
 
 // pageOf returns the query for the page of the links that a filter selects, limited to those that the
 // caller may see.
-func (s *Service) pageOf(ctx context.Context, p LinkPage, f LinkFilter) (state.LinkQuery, error) {
-	q, err := s.QueryOf(ctx, f)
+func (s *Service) pageOf(ctx context.Context, page LinkPage, filter LinkFilter) (state.LinkQuery, error) {
+	query, err := s.QueryOf(ctx, filter)
 	if err != nil {
-		return q, err
+		return query, err
 	}
-	q.Limit = p.Limit
-	if p.Cursor == "" {
-		return q, nil
+	query.Limit = page.Limit
+	if page.Cursor == "" {
+		return query, nil
 	}
-	if q.After, err = state.ParseID(p.Cursor); err != nil || q.After == 0 {
-		return q, endpoint.InvalidCursor(p.Cursor)
+	query.After, err = state.ParseID(page.Cursor)
+	if err != nil || query.After == 0 {
+		return query, endpoint.InvalidCursor(page.Cursor)
 	}
-	return q, nil
+	return query, nil
 }

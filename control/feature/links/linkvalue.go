@@ -6,7 +6,6 @@ import (
 	"suodi/control/api/endpoint"
 	"suodi/control/state"
 	"suodi/control/state/search"
-	"suodi/raftstore"
 )
 
 type linkValuesInput struct {
@@ -38,20 +37,23 @@ var termKinds = map[string]state.TermKind{
 // listLinkValues lists the values of a field, so that people who fill it in use the same spelling as
 // others.
 func (s *Service) listLinkValues(ctx context.Context, in *linkValuesInput) (*linkValuesOutput, error) {
+	status, err := endpoint.Local(ctx, s.Core, s.Search.Update)
+	if err != nil {
+		return nil, err
+	}
 	out := &linkValuesOutput{}
 	out.Body.Values = []linkValue{}
-	return out, s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		status, err := s.Search.Update(r)
-		if err != nil || status == search.Missing {
-			out.Body.Preparing = err == nil
-			return err
-		}
-		found, err := s.Search.Values(state.LinkQuery{Within: endpoint.CallerOf(ctx).Grant().Domains, See: endpoint.CallerOf(ctx).Grant().See}, termKinds[in.Of], in.Part, in.Limit)
-		for _, v := range found {
-			out.Body.Values = append(out.Body.Values, linkValue(v))
-		}
-		return err
-	})
+	if status == search.Missing {
+		out.Body.Preparing = true
+		return out, nil
+	}
+	grant := endpoint.CallerOf(ctx).Grant()
+	query := state.LinkQuery{Within: grant.Domains, See: grant.See}
+	values, err := s.Search.Values(query, termKinds[in.Of], in.Part, in.Limit)
+	for _, value := range values {
+		out.Body.Values = append(out.Body.Values, linkValue(value))
+	}
+	return out, err
 }
 
 func (s *Service) registerLinkValues(to *endpoint.Operations) {

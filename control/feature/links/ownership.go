@@ -76,32 +76,36 @@ func reachesThing(grant auth.Grant, thing string) bool {
 }
 
 func (s *Service) listOwnerships(ctx context.Context, in *listOwnershipsInput) (*listOwnershipsOutput, error) {
-	behind, err := hex.DecodeString(in.Cursor)
+	cursor, err := hex.DecodeString(in.Cursor)
 	if err != nil {
 		return nil, endpoint.InvalidCursor(in.Cursor)
 	}
 	out := &listOwnershipsOutput{}
-	things, count, last := map[string][]string{}, 0, string(behind)
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		return state.Ownerships(r, last, func(thing, owner string) bool {
-			if in.Owner != "" && in.Owner != owner || !reachesThing(endpoint.CallerOf(ctx).Grant(), thing) {
-				return true
-			}
-			if count == in.Limit {
-				out.Body.NextCursor = hex.EncodeToString([]byte(last))
-				return false
-			}
-			things[owner] = append(things[owner], thing)
-			count, last = count+1, thing
+	grant := endpoint.CallerOf(ctx).Grant()
+	thingsByOwner := map[string][]string{}
+	count := 0
+	last := string(cursor)
+	collect := func(thing, owner string) (more bool) {
+		isAskedFor := in.Owner == "" || in.Owner == owner
+		if !isAskedFor || !reachesThing(grant, thing) {
 			return true
-		})
-	})
+		}
+		if count == in.Limit {
+			out.Body.NextCursor = hex.EncodeToString([]byte(last))
+			return false
+		}
+		thingsByOwner[owner] = append(thingsByOwner[owner], thing)
+		count++
+		last = thing
+		return true
+	}
+	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return state.Ownerships(r, last, collect) })
 	if err != nil {
 		return nil, err
 	}
 	out.Body.Ownerships = []ownershipBody{}
-	for _, owner := range slices.Sorted(maps.Keys(things)) {
-		out.Body.Ownerships = append(out.Body.Ownerships, ownershipBody{owner, things[owner]})
+	for _, owner := range slices.Sorted(maps.Keys(thingsByOwner)) {
+		out.Body.Ownerships = append(out.Body.Ownerships, ownershipBody{Owner: owner, Things: thingsByOwner[owner]})
 	}
 	return out, nil
 }
@@ -109,37 +113,43 @@ func (s *Service) listOwnerships(ctx context.Context, in *listOwnershipsInput) (
 // scopeOfThing is the scope needed to change the owner of a thing: the same as for changing the
 // thing itself.
 var scopeOfThing = map[string]auth.Scope{
-	"link": auth.LinksWrite, "template": auth.LinksWrite, "campaign": auth.LinksWrite, "partner": auth.CustomersWrite, "filter": auth.FiltersPush, "platform": auth.PlatformsWrite, "domain": auth.Admin,
+	"link":     auth.LinksWrite,
+	"template": auth.LinksWrite,
+	"campaign": auth.LinksWrite,
+	"partner":  auth.CustomersWrite,
+	"filter":   auth.FiltersPush,
+	"platform": auth.PlatformsWrite,
+	"domain":   auth.Admin,
 }
 
 func (s *Service) changeOwnership(ctx context.Context, in *changeOwnershipInput) (*endpoint.ChangeResult, error) {
-	for field, things := range map[string][]string{"take": in.Body.Take, "release": in.Body.Release} {
-		if err := s.checkThings(ctx, field, things); err != nil {
-			return nil, err
-		}
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "PATCH /v1/ownerships", in.Name, string(in.RawBody))
-	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_ChangeOwnership{ChangeOwnership: &statepb.ChangeOwnership{
-		Owner: in.Name, Take: in.Body.Take, Release: in.Body.Release,
-	}}})
-	if err != nil {
+	if err := s.checkThings(ctx, "take", in.Body.Take); err != nil {
 		return nil, err
 	}
-	w.ETag = ""
-	return &w, nil
+	if err := s.checkThings(ctx, "release", in.Body.Release); err != nil {
+		return nil, err
+	}
+	request := endpoint.NewRequest(in.WriteInput, http.StatusNoContent,
+		"PATCH /v1/ownerships", in.Name, string(in.RawBody))
+	change := &statepb.ChangeOwnership{Owner: in.Name, Take: in.Body.Take, Release: in.Body.Release}
+	op := &statepb.Operation{Operation: &statepb.Operation_ChangeOwnership{ChangeOwnership: change}}
+	return s.ChangeWithoutBody(ctx, request, op)
 }
 
+// checkThings refuses invalid names in a field, and things whose owner the caller may not change.
 func (s *Service) checkThings(ctx context.Context, field string, things []string) error {
-	c := endpoint.CallerOf(ctx)
+	caller := endpoint.CallerOf(ctx)
 	for i, thing := range things {
 		kind, name, _ := strings.Cut(thing, " ")
 		if name == "" || len(thing) > maxThing || !slices.Contains(state.ResourceKinds, kind) {
-			return endpoint.FieldProblem(http.StatusUnprocessableEntity, fmt.Sprintf("%s[%d]", field, i), thing,
-				"must be a kind and a name, such as link go.example.com/a; kinds are "+strings.Join(state.ResourceKinds, ", "))
+			kinds := strings.Join(state.ResourceKinds, ", ")
+			return endpoint.InvalidField(fmt.Sprintf("%s[%d]", field, i), thing,
+				"must be a kind and a name, such as link go.example.com/a; kinds are "+kinds)
 		}
-		if scope := scopeOfThing[kind]; !c.Grant().Has(scope) {
-			s.Refused.Note(c, "lacks "+string(scope))
-			return endpoint.Problem(http.StatusForbidden, "the token lacks the scope "+string(scope)+", which "+thing+" needs; use a token that has it")
+		if scope := scopeOfThing[kind]; !caller.Grant().Has(scope) {
+			s.Refused.Note(caller, "lacks "+string(scope))
+			return endpoint.Problem(http.StatusForbidden,
+				"the token lacks the scope "+string(scope)+", which "+thing+" needs; use a token that has it")
 		}
 	}
 	return nil

@@ -14,16 +14,6 @@ import (
 	"suodi/control/protocol/link"
 )
 
-const (
-	// MaxPicture is the largest uploaded picture, in bytes.
-	MaxPicture = 16 << 20
-	// picturesAtOnce is how many uploaded pictures are processed concurrently: each may use a
-	// core, and as much memory as package qr allows.
-	picturesAtOnce = 2
-	// maxLogoPixels is the largest logo, in pixels. Logos are drawn small.
-	maxLogoPixels = 4_000_000
-)
-
 // QRInput are the options for drawing a code.
 type QRInput struct {
 	Size   int    `query:"size" json:"size,omitempty" minimum:"1" maximum:"4096" doc:"Width and height of the picture in pixels; default: 512."`
@@ -35,30 +25,35 @@ type QRInput struct {
 	Format string `query:"format" json:"format,omitempty" enum:"png,svg" doc:"File format; default: png."`
 }
 
-func (in *QRInput) options() (o qr.Options, f qr.Format, err error) {
-	o.Size, o.Margin = in.Size, in.Margin
-	err = errors.Join(o.Level.UnmarshalText([]byte(in.Level)), o.Style.UnmarshalText([]byte(in.Style)))
-	for _, c := range []struct {
-		name, text string
-		to         *qr.Color
-	}{{"dark", in.Dark, &o.Dark}, {"light", in.Light, &o.Light}} {
-		if c.text == "" || err != nil {
-			continue
-		}
-		parse := qr.ParseColor
-		if c.to == &o.Light {
-			parse = qr.ParseLight
-		}
-		color, wrong := parse(c.text)
-		if wrong != nil {
-			err = &qr.OptionError{Option: c.name, Reason: wrong.Error()}
-		}
-		*c.to = color
+// maxLogoPixels is the largest logo, in pixels. Logos are drawn small.
+const maxLogoPixels = 4_000_000
+
+func (in *QRInput) options() (qr.Options, error) {
+	options := qr.Options{Size: in.Size, Margin: in.Margin}
+	err := errors.Join(options.Level.UnmarshalText([]byte(in.Level)), options.Style.UnmarshalText([]byte(in.Style)))
+	if err != nil {
+		return options, err
 	}
+	if in.Dark != "" {
+		options.Dark, err = qr.ParseColor(in.Dark)
+		if err != nil {
+			return options, &qr.OptionError{Option: "dark", Reason: err.Error()}
+		}
+	}
+	if in.Light != "" {
+		options.Light, err = qr.ParseLight(in.Light)
+		if err != nil {
+			return options, &qr.OptionError{Option: "light", Reason: err.Error()}
+		}
+	}
+	return options, nil
+}
+
+func (in *QRInput) format() qr.Format {
 	if in.Format == "svg" {
-		f = qr.SVG
+		return qr.SVG
 	}
-	return o, f, err
+	return qr.PNG
 }
 
 type qrOutput struct {
@@ -113,7 +108,7 @@ func (s *Service) registerQRCodes(to *endpoint.Operations) {
 		"Create a link's QR code",
 	)
 	get.Responses = endpoint.FileOf("The code.", "image/png", "image/svg+xml")
-	endpoint.Register(to, get, func(ctx context.Context, in *LinkQRInput) (*qrOutput, error) { return s.linkQR(ctx, in, nil, 0) })
+	endpoint.Register(to, get, s.plainQR)
 
 	logo := endpoint.Operation(
 		"link-qr-logo", "POST /v1/links/{domain}/{slug}/qr", "qr",
@@ -140,34 +135,32 @@ func (s *Service) registerQRCodes(to *endpoint.Operations) {
 	endpoint.Register(to, decode, s.decodeQR)
 }
 
-func PictureBody(what string) *huma.RequestBody {
-	content := map[string]*huma.MediaType{}
-	for _, kind := range []string{"image/png", "image/jpeg", "image/gif", "image/webp"} {
-		content[kind] = &huma.MediaType{Schema: &huma.Schema{Type: "string", Format: "binary"}}
-	}
-	return &huma.RequestBody{Required: true, Description: what, Content: content}
-}
-
 func (s *Service) shortURL(ctx context.Context, path LinkPath) (string, error) {
-	l, d, err := s.groups.PostedLinkAt(ctx, path)
+	l, checker, err := s.groups.PostedLinkAt(ctx, path)
 	if err != nil {
 		return "", err
 	}
-	return ShowLink(d.View, l).ShortURL, nil
+	return ShowLink(checker.View, l).ShortURL, nil
 }
 
-func (s *Service) linkQR(ctx context.Context, in *LinkQRInput, logo image.Image, share int) (*qrOutput, error) {
+func (s *Service) plainQR(ctx context.Context, in *LinkQRInput) (*qrOutput, error) {
+	return s.linkQR(ctx, in, nil, 0)
+}
+
+// linkQR draws a link's code. The logo may be nil; its share of the width is in percent, or 0 for the default.
+func (s *Service) linkQR(ctx context.Context, in *LinkQRInput, logo image.Image, logoShare int) (*qrOutput, error) {
 	address, err := s.shortURL(ctx, in.LinkPath)
 	if err != nil {
 		return nil, err
 	}
-	options, format, err := in.options()
+	options, err := in.options()
 	if err != nil {
 		return nil, qrProblem("query", err)
 	}
-	options.Logo, options.LogoShare = logo, share
+	options.Logo, options.LogoShare = logo, logoShare
 	if in.Source != "" {
-		if address, err = qr.WithPlacement(address, in.Source); err != nil {
+		address, err = qr.WithPlacement(address, in.Source)
+		if err != nil {
 			return nil, qrProblem("query", err)
 		}
 	}
@@ -175,21 +168,11 @@ func (s *Service) linkQR(ctx context.Context, in *LinkQRInput, logo image.Image,
 	if err != nil {
 		return nil, qrProblem("query", err)
 	}
-	var b bytes.Buffer
-	if err := code.Draw(&b, format); err != nil {
+	var picture bytes.Buffer
+	if err := code.Draw(&picture, in.format()); err != nil {
 		return nil, err
 	}
-	return &qrOutput{ContentType: format.MediaType(), Body: b.Bytes()}, nil
-}
-
-// TakePicture waits until an uploaded picture may be processed; done must be called afterwards.
-func (s *Service) TakePicture(ctx context.Context) (done func(), err error) {
-	select {
-	case s.pictures <- struct{}{}:
-		return func() { <-s.pictures }, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
+	return &qrOutput{ContentType: in.format().MediaType(), Body: picture.Bytes()}, nil
 }
 
 func (s *Service) readLogo(ctx context.Context, file []byte) (image.Image, error) {
@@ -218,22 +201,24 @@ func (s *Service) placementsQR(ctx context.Context, in *placementsInput) (*huma.
 	if err != nil {
 		return nil, err
 	}
-	p := qr.Placements{ShortURL: address, Names: in.Body.Sources}
-	if p.Options, p.Format, err = in.Body.options(); err != nil {
+	options, err := in.Body.options()
+	if err != nil {
 		return nil, qrProblem("body", err)
 	}
 	if len(in.Body.Logo) > 0 {
-		if p.Options.Logo, err = s.readLogo(ctx, in.Body.Logo); err != nil {
+		options.Logo, err = s.readLogo(ctx, in.Body.Logo)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if err := p.Check(); err != nil {
+	placements := qr.Placements{ShortURL: address, Names: in.Body.Sources, Options: options, Format: in.Body.format()}
+	if err := placements.Check(); err != nil {
 		return nil, qrProblem("body", err)
 	}
-	return &huma.StreamResponse{Body: func(ctx huma.Context) {
-		ctx.SetHeader("Content-Type", "application/zip")
-		ctx.SetHeader("Content-Disposition", `attachment; filename="placements.zip"`)
-		if err := p.WriteZIP(ctx.BodyWriter()); err != nil {
+	return &huma.StreamResponse{Body: func(answer huma.Context) {
+		answer.SetHeader("Content-Type", "application/zip")
+		answer.SetHeader("Content-Disposition", `attachment; filename="placements.zip"`)
+		if err := placements.WriteZIP(answer.BodyWriter()); err != nil {
 			// Abort the response, so that the client sees that the archive is incomplete.
 			panic(http.ErrAbortHandler)
 		}
@@ -246,30 +231,37 @@ func (s *Service) decodeQR(ctx context.Context, in *decodeQRInput) (*decodeQROut
 		return nil, err
 	}
 	defer done()
-	results, err := qr.Decode(ctx, bytes.NewReader(in.RawBody), qr.Limits{})
+	codes, err := qr.Decode(ctx, bytes.NewReader(in.RawBody), qr.Limits{})
 	if err != nil {
 		return nil, qrProblem("body", err)
 	}
-	d, err := s.LocalChecker(ctx)
+	checker, err := s.LocalChecker(ctx)
 	if err != nil {
 		return nil, err
 	}
 	out := &decodeQROutput{}
-	for _, r := range results {
-		body := codeBody{Text: r.Text, Kind: r.Kind, Level: r.Level.String()}
-		for i, p := range r.Corners {
-			body.Corners[i] = [2]int{p.X, p.Y}
-		}
-		if r.Kind == qr.URL {
-			if to, err := link.ParseDestination(r.Address, d.DestinationPolicy()); err != nil {
-				body.Problem = err.Error()
-			} else {
-				body.URL = to.URL
-			}
-		}
-		out.Body.Codes = append(out.Body.Codes, body)
+	for _, code := range codes {
+		out.Body.Codes = append(out.Body.Codes, showCode(code, checker.DestinationPolicy()))
 	}
 	return out, nil
+}
+
+// showCode returns a code that was read, and says whether its URL can be shortened.
+func showCode(code qr.Result, policy link.DestinationPolicy) codeBody {
+	body := codeBody{Text: code.Text, Kind: code.Kind, Level: code.Level.String()}
+	for i, corner := range code.Corners {
+		body.Corners[i] = [2]int{corner.X, corner.Y}
+	}
+	if code.Kind != qr.URL {
+		return body
+	}
+	destination, err := link.ParseDestination(code.Address, policy)
+	if err != nil {
+		body.Problem = err.Error()
+		return body
+	}
+	body.URL = destination.URL
+	return body
 }
 
 // qrProblem returns the problem for invalid options of a code, or for a bad picture.
@@ -282,7 +274,8 @@ func qrProblem(where string, err error) error {
 	case errors.Is(err, qr.ErrTooLarge):
 		return endpoint.Problem(http.StatusRequestEntityTooLarge, err.Error())
 	case errors.Is(err, qr.ErrNotPicture), errors.Is(err, qr.ErrNoCode):
-		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error(), &huma.ErrorDetail{Location: "body", Message: err.Error()})
+		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error(),
+			&huma.ErrorDetail{Location: "body", Message: err.Error()})
 	}
 	return err
 }

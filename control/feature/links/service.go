@@ -2,9 +2,14 @@ package links
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
+	"github.com/danielgtaylor/huma/v2"
+
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/links/linkhistory"
+	"suodi/control/feature/links/listing"
 	"suodi/control/leader/linkcheck"
 	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
@@ -44,6 +49,7 @@ func (s *Service) UseGroups(groups Groups) { s.groups = groups }
 
 // Register adds the feature's operations to the API.
 func (s *Service) Register(to *endpoint.Operations) {
+	to.Explain(s.problemOf)
 	s.registerLinks(to)
 	s.registerLinkValues(to)
 	s.registerLinkHistory(to)
@@ -55,4 +61,21 @@ func (s *Service) Register(to *endpoint.Operations) {
 	s.registerOwnerships(to)
 	s.registerTemplates(to)
 	s.registerGuests(to)
+}
+
+// problemOf gives the errors of the feature's rules their status.
+func (s *Service) problemOf(err error) *huma.ErrorModel {
+	if errors.Is(err, linkhistory.ErrNothingToUndo) {
+		return endpoint.Problem(http.StatusConflict, err.Error())
+	}
+	if same, ok := errors.AsType[*linkhistory.SameSlugError](err); ok {
+		return endpoint.FieldProblem(http.StatusUnprocessableEntity, "slug", same.Slug, "is the link's current slug")
+	}
+	if invalid, ok := errors.AsType[*listing.CursorError](err); ok {
+		return endpoint.FromError(endpoint.InvalidCursor(invalid.Cursor))
+	}
+	if unindexed, ok := errors.AsType[*listing.UnindexedError](err); ok {
+		return endpoint.FromError(s.Unindexed("lists sorted by " + string(unindexed.Order)))
+	}
+	return nil
 }

@@ -1,17 +1,15 @@
 package links
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
-	"strconv"
 	"time"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
@@ -45,39 +43,6 @@ type getTrashedInput struct {
 
 type restoreLinkInput struct {
 	LinkChange
-}
-
-type purgeLinkInput struct {
-	LinkChange
-	Release bool `query:"release" doc:"Free the slug for new links."`
-}
-
-type purgeTrashInput struct {
-	endpoint.WriteInput
-	Before    time.Time `query:"before" doc:"Only links that were deleted before this time; to purge them all, give the current time."`
-	OlderThan string    `query:"older_than" pattern:"^[0-9]{1,9}$" patternDescription:"seconds" doc:"Only links that were deleted at least this many seconds ago. Use it instead of \"before\" if you retry requests with an Idempotency-Key, because the query then stays the same."`
-	Domain    string    `query:"domain" doc:"Only links on this domain."`
-	Release   bool      `query:"release" doc:"Free the slugs for new links."`
-	DryRun    bool      `query:"dry_run" doc:"Report how many links would be purged, without purging them."`
-}
-
-// limit returns the time before which links must have been deleted to be purged.
-func (in *purgeTrashInput) limit() (time.Time, error) {
-	switch {
-	case in.Before.IsZero() == (in.OlderThan == ""):
-		return time.Time{}, endpoint.InQuery(endpoint.FieldProblem(http.StatusUnprocessableEntity, "before", "", "or older_than must be specified, but not both"))
-	case in.OlderThan == "":
-		return in.Before, nil
-	}
-	seconds, err := strconv.Atoi(in.OlderThan)
-	return time.Now().Add(-time.Duration(seconds) * time.Second), err
-}
-
-type purgeTrashOutput struct {
-	Body struct {
-		Purged int  `json:"purged" doc:"Number of links that were purged, or would be purged in a dry run."`
-		DryRun bool `json:"dry_run"`
-	}
 }
 
 // TrashRetention is how long links stay in the trash.
@@ -131,28 +96,6 @@ func (s *Service) registerTrash(to *endpoint.Operations) {
 	), s.putTrashRetention)
 }
 
-// noLink returns the problem for a missing link, which says whether it was deleted.
-func (s *Service) noLink(ctx context.Context, key link.Key) error {
-	var trashed *state.Trashed
-	if err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
-		trashed, err = state.GetTrashed(r, key)
-		return err
-	}); err != nil {
-		return err
-	}
-	missing := endpoint.Problem(http.StatusNotFound, "there is no link "+key.String())
-	switch {
-	case trashed == nil:
-		return missing
-	case trashed.Purged:
-		missing.Detail += ": it was deleted and purged; its slug is reserved"
-	default:
-		missing.Detail += ": it was deleted on " + trashed.DeletedAt.Format(time.RFC3339) + " and can be restored from the trash"
-	}
-	missing.Type = endpoint.SlugKept
-	return missing
-}
-
 func (s *Service) listTrash(ctx context.Context, in *listTrashInput) (*listTrashOutput, error) {
 	query, err := s.pageOf(ctx, in.LinkPage, in.LinkFilter)
 	if err != nil {
@@ -161,25 +104,34 @@ func (s *Service) listTrash(ctx context.Context, in *listTrashInput) (*listTrash
 	out := &listTrashOutput{}
 	out.Body.Links = []trashedBody{}
 	err = s.ReadAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
-		show, err := s.trashed(r)
+		trash, err := s.readTrashView(r)
 		if err != nil {
 			return err
 		}
-		for {
-			links, next, err := state.ListTrash(r, query)
-			for i := range links {
-				out.Body.Links = append(out.Body.Links, show(&links[i]))
-			}
-			if err := errors.Join(err, ctx.Err()); err != nil || next == 0 {
-				return err
-			}
-			if query.After = next; len(links) > 0 {
-				out.Body.NextCursor = state.FormatID(next)
-				return nil
-			}
+		page, next, err := trashPage(ctx, r, query)
+		for i := range page {
+			out.Body.Links = append(out.Body.Links, trash.show(&page[i]))
 		}
+		if next != 0 {
+			out.Body.NextCursor = state.FormatID(next)
+		}
+		return err
 	})
 	return out, err
+}
+
+// trashPage reads the trash until some links match, and returns where the next page begins; 0: there is none.
+func trashPage(ctx context.Context, r raftstore.Reader, query state.LinkQuery) ([]state.Trashed, uint64, error) {
+	for {
+		page, next, err := state.ListTrash(r, query)
+		if err := errors.Join(err, ctx.Err()); err != nil {
+			return nil, 0, err
+		}
+		if len(page) > 0 || next == 0 {
+			return page, next, nil
+		}
+		query.After = next
+	}
 }
 
 func (s *Service) getTrashed(ctx context.Context, in *getTrashedInput) (*endpoint.Output[trashedBody], error) {
@@ -187,173 +139,93 @@ func (s *Service) getTrashed(ctx context.Context, in *getTrashedInput) (*endpoin
 	if err != nil {
 		return nil, err
 	}
-	var l *state.Trashed
 	var body trashedBody
 	err = s.ReadAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
-		show, err := s.trashed(r)
+		trash, err := s.readTrashView(r)
 		if err != nil {
 			return err
 		}
-		if l, err = state.GetTrashed(r, key); err == nil && l != nil && !l.Purged {
-			body = show(l)
+		trashed, err := state.GetTrashed(r, key)
+		if err != nil {
+			return err
 		}
-		return err
+		if trashed == nil || trashed.Purged {
+			return notTrashed(key)
+		}
+		body = trash.show(trashed)
+		return nil
 	})
-	switch {
-	case err != nil:
-		return nil, err
-	case l == nil || l.Purged:
-		return nil, notTrashed(key)
-	}
-	return endpoint.Answer(endpoint.Found(l.Revision), body), nil
-}
-
-// trashed returns a function that converts links in the trash to what the API returns.
-func (s *Service) trashed(r raftstore.Reader) (show func(*state.Trashed) trashedBody, err error) {
-	view, err := s.Catalog.Read(r)
 	if err != nil {
 		return nil, err
 	}
+	return endpoint.Answer(endpoint.Found(body.Revision), body), nil
+}
+
+// trashView is what is needed to show links in the trash.
+type trashView struct {
+	view      *catalog.View
+	retention time.Duration // 0: links stay for ever
+}
+
+func (s *Service) readTrashView(r raftstore.Reader) (trashView, error) {
+	view, err := s.Catalog.Read(r)
+	if err != nil {
+		return trashView{}, err
+	}
 	days, err := state.TrashKept(r)
-	return func(l *state.Trashed) trashedBody {
-		body := trashedBody{LinkBody: ShowLink(view, l.Link), DeletedAt: l.DeletedAt, DeletedBy: l.DeletedBy, Deleter: view.Actors[l.DeletedBy]}
-		if days > 0 {
-			at := l.DeletedAt.Add(time.Duration(days) * 24 * time.Hour)
-			body.PurgedAt = &at
-		}
-		return body
-	}, err
+	return trashView{view: view, retention: time.Duration(days) * 24 * time.Hour}, err
+}
+
+func (t trashView) show(trashed *state.Trashed) trashedBody {
+	body := trashedBody{
+		LinkBody:  ShowLink(t.view, trashed.Link),
+		DeletedAt: trashed.DeletedAt,
+		DeletedBy: trashed.DeletedBy,
+		Deleter:   t.view.Actors[trashed.DeletedBy],
+	}
+	if t.retention > 0 {
+		body.PurgedAt = new(trashed.DeletedAt.Add(t.retention))
+	}
+	return body
 }
 
 func (s *Service) restoreLink(ctx context.Context, in *restoreLinkInput) (*LinkOutput, error) {
-	key, expected, err := in.changed()
+	key, want, err := in.target()
 	if err != nil {
 		return nil, err
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/links/restore", key.String(), in.IfMatch)
-	out, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_RestoreLink{RestoreLink: &statepb.RestoreLink{
-		Domain: string(key.Domain), Slug: string(key.Slug), Expected: expected,
-	}}})
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/links/restore", key.String(), in.IfMatch)
+	restore := &statepb.RestoreLink{Domain: string(key.Domain), Slug: string(key.Slug), Expected: want}
+	op := &statepb.Operation{Operation: &statepb.Operation_RestoreLink{RestoreLink: restore}}
+	outcome, result, err := s.Change(ctx, request, op)
 	if err != nil {
 		return nil, err
 	}
-	d, err := s.LocalChecker(ctx) // this node has applied the change
+	checker, err := s.LocalChecker(ctx) // This node has applied the change.
 	if err != nil {
 		return nil, err
 	}
-	return endpoint.Answer(w, ShowLink(d.View, state.ToLink(out.GetLink(), feed.ToRevision(out.GetRevision())))), nil
-}
-
-// purgeLink purges a link in the trash, unless it has just been restored.
-func (s *Service) purgeLink(ctx context.Context, in *purgeLinkInput) (*endpoint.ChangeResult, error) {
-	key, want, err := in.changed()
-	if err != nil {
-		return nil, err
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/trash/link", key.String(), in.IfMatch, strconv.FormatBool(in.Release))
-	result, err := s.ProposeFor(ctx, r, 0, func() ([]*statepb.Operation, error) {
-		var stored *state.Trashed
-		err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-			stored, err = state.GetTrashed(r, key)
-			return err
-		})
-		switch {
-		case err != nil:
-			return nil, err
-		case stored == nil:
-			return nil, notTrashed(key)
-		}
-		return []*statepb.Operation{{Operation: &statepb.Operation_DeleteLink{DeleteLink: &statepb.DeleteLink{
-			Domain: string(key.Domain), Slug: string(key.Slug), Expected: cmp.Or(want, feed.FromRevision(stored.Revision)), Release: in.Release, Purge: true,
-		}}}}, nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	out := result.GetOutcomes()[0]
-	if out.GetRefusal() == statepb.Refusal_REFUSAL_CHANGED && want == nil {
-		return nil, notTrashed(key) // it has been restored in between
-	}
-	if err := state.Refused(out); err != nil {
-		return nil, err
-	}
-	w := s.Finish(ctx, r, feed.ToRevision(out.GetRevision()))
-	w.ETag = ""
-	return &w, nil
+	return endpoint.Answer(result, showOutcome(checker.View, outcome)), nil
 }
 
 func notTrashed(key link.Key) error {
 	return endpoint.Problem(http.StatusNotFound, "there is no link "+key.String()+" in the trash")
 }
 
-// purgeTrash purges links in several commands. To complete an interrupted request, repeat it.
-func (s *Service) purgeTrash(ctx context.Context, in *purgeTrashInput) (*purgeTrashOutput, error) {
-	if grant := endpoint.CallerOf(ctx).Grant(); grant.See != nil || grant.Change != nil {
-		return nil, endpoint.Problem(http.StatusForbidden, "only users who can change all of a domain's links can empty its trash; purge single links instead")
-	}
-	domains := endpoint.CallerOf(ctx).Grant().Domains
-	if in.Domain != "" {
-		domain, err := link.ParseDomain(in.Domain)
-		if err != nil {
-			return nil, err
-		}
-		if err := endpoint.CallerOf(ctx).Grant().Permit(string(domain)); err != nil {
-			return nil, err
-		}
-		domains = []string{string(domain)}
-	}
-	before, err := in.limit()
-	if err != nil {
-		return nil, err
-	}
-	out := &purgeTrashOutput{}
-	out.Body.DryRun = in.DryRun
-	if in.DryRun {
-		err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-			out.Body.Purged, err = state.CountTrash(r, before, domains)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-		return out, nil
-	}
-	purge := &statepb.PurgeTrash{Before: max(1, before.UnixNano()), Domains: domains, Release: in.Release}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "DELETE /v1/trash", in.Before.Format(time.RFC3339Nano), in.OlderThan, in.Domain, strconv.FormatBool(in.Release))
-	for n := 0; ; n++ {
-		result, err := s.ProposeFor(ctx, r, n, func() ([]*statepb.Operation, error) {
-			return []*statepb.Operation{{Operation: &statepb.Operation_PurgeTrash{PurgeTrash: purge}}}, nil
-		})
-		if err != nil {
-			return nil, err
-		}
-		step := result.GetOutcomes()[0]
-		if err := state.Refused(step); err != nil {
-			return nil, err
-		}
-		out.Body.Purged += int(step.GetPurged())
-		if purge.After = step.GetNext(); purge.After == 0 {
-			return out, nil
-		}
-	}
-}
-
 func (s *Service) getTrashRetention(ctx context.Context, _ *struct{}) (*trashRetentionOutput, error) {
-	out := &trashRetentionOutput{}
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
-		days, err := state.TrashKept(r)
-		out.Body.Days = int(days)
-		return err
-	})
-	return out, err
+	days, err := endpoint.Latest(ctx, s.Core, state.TrashKept)
+	return &trashRetentionOutput{Body: TrashRetention{Days: int(days)}}, err
 }
 
-func (s *Service) putTrashRetention(ctx context.Context, in *putTrashRetentionInput) (*endpoint.Output[TrashRetention], error) {
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/trash/retention", string(in.RawBody))
-	_, w, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_KeepTrash{KeepTrash: &statepb.KeepTrash{Days: uint32(in.Body.Days)}}})
+func (s *Service) putTrashRetention(
+	ctx context.Context, in *putTrashRetentionInput,
+) (*endpoint.Output[TrashRetention], error) {
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/trash/retention", string(in.RawBody))
+	keep := &statepb.KeepTrash{Days: uint32(in.Body.Days)}
+	op := &statepb.Operation{Operation: &statepb.Operation_KeepTrash{KeepTrash: keep}}
+	result, err := s.ChangeWithoutBody(ctx, request, op)
 	if err != nil {
 		return nil, err
 	}
-	w.ETag = ""
-	return endpoint.Answer(w, in.Body), nil
+	return endpoint.Answer(*result, in.Body), nil
 }

@@ -13,6 +13,7 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/links"
+	"suodi/control/feature/links/listing"
 	"suodi/control/feature/transfer/bulk"
 	"suodi/control/feature/transfer/exchange"
 	"suodi/control/protocol/clicks"
@@ -56,7 +57,7 @@ func (s *Service) export(ctx context.Context, in *exportInput) (*huma.StreamResp
 	if in.Hashes && !endpoint.CallerOf(ctx).Grant().Has(auth.Admin) {
 		return nil, endpoint.Problem(http.StatusForbidden, "passwords requires a token with the admin scope")
 	}
-	if in.Sort == links.SortByClicks && !endpoint.CallerOf(ctx).SeesClicks() {
+	if listing.Order(in.Sort) == listing.ByClicks && !endpoint.CallerOf(ctx).SeesClicks() {
 		return nil, endpoint.ErrNoClicks
 	}
 	query, err := s.links.QueryOf(ctx, in.LinkFilter)
@@ -67,8 +68,8 @@ func (s *Service) export(ctx context.Context, in *exportInput) (*huma.StreamResp
 	// Errors must be returned before the response begins.
 	if err := s.ReadAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
 		view, err := s.Catalog.Read(r)
-		if err == nil && in.Sort == links.SortByClicks {
-			days := s.links.ListedClicks(view)
+		if err == nil && listing.Order(in.Sort) == listing.ByClicks {
+			days := listing.Days(view, s.Now())
 			out.By = &[2]clicks.Day{days.From, days.To}
 		}
 		return err

@@ -46,7 +46,8 @@ func Presets(r raftstore.Reader) ([]Preset, error) {
 			continue
 		}
 		name := template.GetName()
-		own := Preset{Name: name, Title: cmp.Or(template.GetTitle(), name), Lasts: live.Lasts, Pass: live.Pass, Own: true}
+		title := cmp.Or(template.GetTitle(), name)
+		own := Preset{Name: name, Title: title, Lasts: live.Lasts, Pass: live.Pass, Own: true}
 		if at := indexOfPreset(presets, name); at >= 0 {
 			presets[at] = own
 		} else {
