@@ -1,6 +1,7 @@
 package domains
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/pem"
@@ -13,7 +14,6 @@ import (
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
-	"suodi/raftstore"
 )
 
 // letsEncrypt is the directory of the default ACME server.
@@ -43,27 +43,26 @@ type putAcmeInput struct {
 }
 
 func (s *Service) getAcme(ctx context.Context, _ *struct{}) (*endpoint.Output[acmeBody], error) {
-	settings, err := s.acmeSettings(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return endpoint.Answer(endpoint.Found(settings.Revision), acmeBody{
-		AcmeFields: AcmeFields{
-			Directory: settings.GetDirectory(), DirectoryCA: string(settings.GetRoots()), Email: settings.GetEmail(), TermsAgreed: settings.GetTermsAgreed(),
-		},
-		UpdatedAt: endpoint.OptionalTime(settings.GetUpdatedAt()), UpdatedBy: settings.GetUpdatedBy(), Revision: settings.Revision,
-	}), nil
+	body, err := s.readAcme(ctx)
+	return endpoint.Answer(endpoint.Found(body.Revision), body), err
 }
 
-func (s *Service) acmeSettings(ctx context.Context) (settings state.Acme, err error) {
-	err = s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		settings, err = state.GetAcme(r)
-		return err
-	})
-	if err == nil && settings.GetDirectory() == "" {
-		settings.Directory = letsEncrypt
+func (s *Service) readAcme(ctx context.Context) (acmeBody, error) {
+	settings, err := endpoint.Latest(ctx, s.Core, state.GetAcme)
+	if err != nil {
+		return acmeBody{}, err
 	}
-	return settings, err
+	return acmeBody{
+		AcmeFields: AcmeFields{
+			Directory:   cmp.Or(settings.GetDirectory(), letsEncrypt),
+			DirectoryCA: string(settings.GetRoots()),
+			Email:       settings.GetEmail(),
+			TermsAgreed: settings.GetTermsAgreed(),
+		},
+		UpdatedAt: endpoint.OptionalTime(settings.GetUpdatedAt()),
+		UpdatedBy: settings.GetUpdatedBy(),
+		Revision:  settings.Revision,
+	}, nil
 }
 
 func (s *Service) putAcme(ctx context.Context, in *putAcmeInput) (*endpoint.Output[acmeBody], error) {
@@ -71,58 +70,64 @@ func (s *Service) putAcme(ctx context.Context, in *putAcmeInput) (*endpoint.Outp
 	if err != nil {
 		return nil, err
 	}
-	if err := in.Body.check(); err != nil {
-		return nil, err
-	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/acme", in.IfMatch, string(in.RawBody))
-	_, done, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_PutAcme{PutAcme: &statepb.PutAcme{
-		Acme: &statepb.Acme{
-			Directory: in.Body.Directory, Roots: []byte(in.Body.DirectoryCA), Email: in.Body.Email, TermsAgreed: in.Body.TermsAgreed,
-		},
-		Expected: expected,
-	}}})
+	settings, err := in.Body.settings()
 	if err != nil {
 		return nil, err
 	}
-	out, err := s.getAcme(ctx, nil)
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/acme", in.IfMatch, string(in.RawBody))
+	put := &statepb.PutAcme{Acme: settings, Expected: expected}
+	_, result, err := s.Change(ctx, request, &statepb.Operation{Operation: &statepb.Operation_PutAcme{PutAcme: put}})
 	if err != nil {
 		return nil, err
 	}
-	return endpoint.Answer(done, out.Body), nil
+	body, err := s.readAcme(ctx)
+	return endpoint.Answer(result, body), err
 }
 
-// check checks the settings and fills in what was left out.
-func (f *AcmeFields) check() error {
-	if f.Directory == "" {
-		f.Directory = letsEncrypt
+// settings checks the fields, and returns them as they are stored.
+func (f *AcmeFields) settings() (*statepb.Acme, error) {
+	directory := cmp.Or(f.Directory, letsEncrypt)
+	if !isDirectoryURL(directory) {
+		return nil, endpoint.InvalidField("directory", directory,
+			"must be the https:// address of an ACME server's directory")
 	}
-	if u, err := url.Parse(f.Directory); err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil || u.Fragment != "" {
-		return endpoint.FieldProblem(http.StatusUnprocessableEntity, "directory", f.Directory, "must be the https:// address of an ACME server's directory")
-	}
-	if f.Email != "" {
-		if a, err := mail.ParseAddress(f.Email); err != nil || a.Address != f.Email {
-			return endpoint.FieldProblem(http.StatusUnprocessableEntity, "email", f.Email, "is not an email address like ops@example.com")
-		}
+	if f.Email != "" && !isEmailAddress(f.Email) {
+		return nil, endpoint.InvalidField("email", f.Email, "is not an email address like ops@example.com")
 	}
 	if f.DirectoryCA != "" && !isCertificates(f.DirectoryCA) {
-		return endpoint.FieldProblem(http.StatusUnprocessableEntity, "directory_ca", "", "must be PEM certificates, each between BEGIN CERTIFICATE and END CERTIFICATE")
+		return nil, endpoint.InvalidField("directory_ca", "",
+			"must be PEM certificates, each between BEGIN CERTIFICATE and END CERTIFICATE")
 	}
-	return nil
+	settings := &statepb.Acme{
+		Directory: directory, Roots: []byte(f.DirectoryCA), Email: f.Email, TermsAgreed: f.TermsAgreed,
+	}
+	return settings, nil
 }
 
-// isCertificates reports whether a text consists of PEM certificates alone.
+func isDirectoryURL(text string) bool {
+	parsed, err := url.Parse(text)
+	return err == nil && parsed.Scheme == "https" && parsed.Host != "" && parsed.User == nil && parsed.Fragment == ""
+}
+
+// isEmailAddress reports whether a text is a bare address, without a name.
+func isEmailAddress(text string) bool {
+	parsed, err := mail.ParseAddress(text)
+	return err == nil && parsed.Address == text
+}
+
+// isCertificates reports whether a text has PEM blocks, all of which are certificates.
 func isCertificates(text string) bool {
-	rest, count := []byte(text), 0
-	for {
-		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
-			return count > 0
-		}
+	block, rest := pem.Decode([]byte(text))
+	if block == nil {
+		return false
+	}
+	for block != nil {
 		if _, err := x509.ParseCertificate(block.Bytes); err != nil || block.Type != "CERTIFICATE" {
 			return false
 		}
-		count++
+		block, rest = pem.Decode(rest)
 	}
+	return true
 }
 
 func (s *Service) registerACME(to *endpoint.Operations) {

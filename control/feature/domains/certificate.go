@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/domains/certstatus"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
@@ -43,66 +44,50 @@ type heldUp struct {
 	RetryAt  *time.Time `json:"retry_at,omitempty" doc:"When the order is retried; POST /v1/certificates/{name}/renew retries it now."`
 }
 
-// problemTerms means that the ACME server's terms of service have not been agreed to.
-const problemTerms = "terms"
+type certificateOutput = endpoint.Output[ManagedCertificate]
 
-// hints tell how to fix the problems that keep a certificate from being issued.
-var hints = map[string]string{
-	problemTerms:              "agree to the ACME server's terms of service: PUT /v1/acme with terms_agreed, or suodi certificate setup --agree-tos",
-	state.ProblemNoEdge:       "start an edge, or make sure that it can reach the feed; suodi fleet lists the connected edges",
-	state.ProblemEdges:        "check these edges with suodi fleet; the ACME server may connect to any of them",
-	state.ProblemUnreachable:  "let control nodes reach the ACME server over HTTPS, or correct its address with suodi certificate setup --directory",
-	state.ProblemDNSProgram:   "start every control node with --dns-program; the program's output is in the log of the control node that called it",
-	state.ProblemChallenge:    "order the certificate again with a different --challenge",
-	state.ProblemKey:          "start the control node that does not respond: it has the encryption key",
-	"dns":                     "point an A or AAAA record for the name at the edges",
-	"connection":              "open port 80 (http-01) or 443 (tls-alpn-01) to the internet at the addresses that the name points to",
-	"unauthorized":            "the name points to a server that is not an edge of this cluster: correct its A and AAAA records, or the proxy in front of the edges",
-	"incorrectResponse":       "the name points to a server that is not an edge of this cluster: correct its A and AAAA records, or the proxy in front of the edges",
-	"tls":                     "pass connections to port 443 through to the edges unchanged, or order the certificate with --challenge http-01",
-	"caa":                     "allow the ACME server in the name's CAA record, or remove the record",
-	"rateLimited":             "wait: the ACME server says when it will accept orders again",
-	"rejectedIdentifier":      "the ACME server does not issue certificates for this name; use another name or server",
-	"externalAccountRequired": "use an ACME server that does not require an account created elsewhere",
-	"userActionRequired":      "open the address that the ACME server gives, and agree to its new terms of service there",
+func showCertificate(
+	ctx context.Context, certificate *state.Certificate, settings state.Acme, now time.Time,
+) ManagedCertificate {
+	return ManagedCertificate{
+		Name:      certificate.GetName(),
+		Console:   certificate.GetConsole(),
+		Challenge: certificate.GetChallenge(),
+		State:     certstatus.State(certificate, settings, now),
+		NotBefore: optionalUnixTime(certificate.GetNotBefore()),
+		NotAfter:  optionalUnixTime(certificate.GetNotAfter()),
+		RenewAt:   optionalUnixTime(certificate.GetRenewAt()),
+		HeldUp:    showObstacle(ctx, certificate, settings),
+		CreatedAt: time.Unix(0, certificate.GetCreatedAt()).UTC(),
+		UpdatedAt: time.Unix(0, certificate.GetUpdatedAt()).UTC(),
+		UpdatedBy: certificate.GetUpdatedBy(),
+		Revision:  certificate.Revision,
+	}
 }
 
-func showCertificate(ctx context.Context, c *state.Certificate, settings state.Acme, now time.Time) ManagedCertificate {
-	body := ManagedCertificate{
-		Name: c.GetName(), Console: c.GetConsole(), Challenge: c.GetChallenge(), State: "ordering", HeldUp: holdUpOf(ctx, c, settings),
-		NotBefore: second(c.GetNotBefore()), NotAfter: second(c.GetNotAfter()), RenewAt: second(c.GetRenewAt()),
-		CreatedAt: time.Unix(0, c.GetCreatedAt()).UTC(), UpdatedAt: time.Unix(0, c.GetUpdatedAt()).UTC(), UpdatedBy: c.GetUpdatedBy(), Revision: c.Revision,
+// showObstacle returns what holds a certificate up, in the reader's language; nil: nothing.
+func showObstacle(ctx context.Context, certificate *state.Certificate, settings state.Acme) *heldUp {
+	obstacle := certstatus.ObstacleOf(certificate, settings)
+	if obstacle == nil {
+		return nil
 	}
-	switch {
-	case c.GetNotAfter() > now.Unix():
-		body.State = "valid"
-	case c.GetNotAfter() > 0:
-		body.State = "expired"
-	case body.HeldUp != nil:
-		body.State = "failing"
+	body := &heldUp{Problem: obstacle.Problem, Hint: endpoint.ToReader(ctx, obstacle.Hint)}
+	if obstacle.Problem == certstatus.ProblemTerms {
+		body.Detail = endpoint.ToReader(ctx, "nobody has agreed to the ACME server's terms of service")
+		return body
 	}
+	order := certificate.GetOrder()
+	body.Detail = order.GetDetail()
+	body.Failures = int(order.GetFailures())
+	body.FailedAt = endpoint.OptionalTime(order.GetFailedAt())
+	body.RetryAt = endpoint.OptionalTime(order.GetRetryAt())
 	return body
 }
 
-func holdUpOf(ctx context.Context, c *state.Certificate, settings state.Acme) *heldUp {
-	if !settings.GetTermsAgreed() {
-		return &heldUp{Problem: problemTerms, Detail: endpoint.ToReader(ctx, "nobody has agreed to the ACME server's terms of service"), Hint: endpoint.ToReader(ctx, hints[problemTerms])}
-	}
-	o := c.GetOrder()
-	if o.GetProblem() == "" {
-		return nil
-	}
-	hint := hints[o.GetProblem()]
-	if hint == "" {
-		hint = "the order is retried automatically; suodi certificate renew " + c.GetName() + " retries it now"
-	}
-	return &heldUp{
-		Problem: o.GetProblem(), Detail: o.GetDetail(), Hint: endpoint.ToReader(ctx, hint), Failures: int(o.GetFailures()), FailedAt: endpoint.OptionalTime(o.GetFailedAt()), RetryAt: endpoint.OptionalTime(o.GetRetryAt()),
-	}
+// optionalUnixTime returns the time at some Unix seconds, and nil for 0.
+func optionalUnixTime(seconds int64) *time.Time {
+	return endpoint.OptionalTime(seconds * int64(time.Second))
 }
-
-// second returns a time in Unix seconds, nil for none.
-func second(at int64) *time.Time { return endpoint.OptionalTime(at * int64(time.Second)) }
 
 // CertificatePath names a certificate.
 type CertificatePath struct {
@@ -165,12 +150,16 @@ func (s *Service) registerCertificates(to *endpoint.Operations) {
 }
 
 func (s *Service) listCertificates(ctx context.Context, _ *struct{}) (*listCertificatesOutput, error) {
+	certificates, err := s.ReadCertificates(ctx, s.Backend.ReadLatest)
+	if err != nil {
+		return nil, err
+	}
 	out := &listCertificatesOutput{}
-	var err error
-	out.Body.Certificates, err = s.ReadCertificates(ctx, s.Backend.ReadLatest)
-	return out, err
+	out.Body.Certificates = certificates
+	return out, nil
 }
 
+// ReadCertificates returns all managed certificates, sorted by name.
 func (s *Service) ReadCertificates(ctx context.Context, read endpoint.ReadFunc) ([]ManagedCertificate, error) {
 	bodies := []ManagedCertificate{}
 	err := read(ctx, func(r raftstore.Reader) error {
@@ -178,65 +167,82 @@ func (s *Service) ReadCertificates(ctx context.Context, read endpoint.ReadFunc) 
 		if err != nil {
 			return err
 		}
-		all, err := state.Certificates(r)
-		for i := range all {
-			bodies = append(bodies, showCertificate(ctx, &all[i], settings, time.Now()))
+		certificates, err := state.Certificates(r)
+		for i := range certificates {
+			bodies = append(bodies, showCertificate(ctx, &certificates[i], settings, s.Now()))
 		}
 		return err
 	})
 	return bodies, err
 }
 
-func (s *Service) getCertificate(ctx context.Context, in *CertificatePath) (*endpoint.Output[ManagedCertificate], error) {
-	name := strings.ToLower(in.Name)
-	var c *state.Certificate
-	var settings state.Acme
-	err := s.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
-		if settings, err = state.GetAcme(r); err == nil {
-			c, err = state.GetCertificate(r, name)
+// readCertificate returns the managed certificate for a name in lower case.
+func (s *Service) readCertificate(ctx context.Context, name string) (ManagedCertificate, error) {
+	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (ManagedCertificate, error) {
+		settings, err := state.GetAcme(r)
+		if err != nil {
+			return ManagedCertificate{}, err
 		}
-		return err
+		certificate, err := state.GetCertificate(r, name)
+		if err != nil {
+			return ManagedCertificate{}, err
+		}
+		if certificate == nil {
+			return ManagedCertificate{}, endpoint.Problem(http.StatusNotFound,
+				"the cluster does not manage a certificate for "+name)
+		}
+		return showCertificate(ctx, certificate, settings, s.Now()), nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	if c == nil {
-		return nil, endpoint.Problem(http.StatusNotFound, "the cluster does not manage a certificate for "+name)
-	}
-	return endpoint.Answer(endpoint.Found(c.Revision), showCertificate(ctx, c, settings, time.Now())), nil
 }
 
-func (s *Service) putCertificate(ctx context.Context, in *putCertificateInput) (*endpoint.Output[ManagedCertificate], error) {
-	name, err := link.ParseDomain(in.Name)
+func (s *Service) getCertificate(ctx context.Context, in *CertificatePath) (*certificateOutput, error) {
+	body, err := s.readCertificate(ctx, strings.ToLower(in.Name))
+	return endpoint.Answer(endpoint.Found(body.Revision), body), err
+}
+
+// hostName returns the name in a path if a certificate can be ordered for it.
+func (p CertificatePath) hostName() (string, error) {
+	domain, err := link.ParseDomain(p.Name)
 	if err != nil {
-		return nil, endpoint.InPath(err)
+		return "", endpoint.InPath(err)
 	}
-	if _, err := netip.ParseAddr(strings.Trim(string(name), "[]")); err == nil {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, string(name)+" is an IP address; certificates can only be ordered for names")
+	name := string(domain)
+	if _, err := netip.ParseAddr(strings.Trim(name, "[]")); err == nil {
+		return "", endpoint.Problem(http.StatusUnprocessableEntity,
+			name+" is an IP address; certificates can only be ordered for names")
+	}
+	return name, nil
+}
+
+func (s *Service) putCertificate(ctx context.Context, in *putCertificateInput) (*certificateOutput, error) {
+	name, err := in.hostName()
+	if err != nil {
+		return nil, err
 	}
 	expected, err := endpoint.IfMatch(in.IfMatch)
 	if err != nil {
 		return nil, err
 	}
-	settings, err := s.acmeSettings(ctx)
+	settings, err := endpoint.Latest(ctx, s.Core, state.GetAcme)
 	if err != nil {
 		return nil, err
 	}
 	if !settings.GetTermsAgreed() {
-		return nil, endpoint.Problem(http.StatusConflict, "nobody has agreed to the ACME server's terms of service yet; run suodi certificate setup --agree-tos")
+		return nil, endpoint.Problem(http.StatusConflict,
+			"nobody has agreed to the ACME server's terms of service yet; run suodi certificate setup --agree-tos")
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/certificates", string(name), in.IfMatch, string(in.RawBody))
-	_, done, err := s.Change(ctx, r, &statepb.Operation{Operation: &statepb.Operation_PutCertificate{PutCertificate: &statepb.PutCertificate{
-		Name: string(name), Console: in.Body.Console, Challenge: in.Body.Challenge, Expected: expected,
-	}}})
+	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
+		"PUT /v1/certificates", name, in.IfMatch, string(in.RawBody))
+	put := &statepb.PutCertificate{
+		Name: name, Console: in.Body.Console, Challenge: in.Body.Challenge, Expected: expected,
+	}
+	op := &statepb.Operation{Operation: &statepb.Operation_PutCertificate{PutCertificate: put}}
+	_, result, err := s.Change(ctx, request, op)
 	if err != nil {
 		return nil, err
 	}
-	out, err := s.getCertificate(ctx, &CertificatePath{Name: string(name)})
-	if err != nil {
-		return nil, err
-	}
-	return endpoint.Answer(done, out.Body), nil
+	body, err := s.readCertificate(ctx, name)
+	return endpoint.Answer(result, body), err
 }
 
 func (s *Service) deleteCertificate(ctx context.Context, in *changeCertificateInput) (*endpoint.ChangeResult, error) {
@@ -244,15 +250,15 @@ func (s *Service) deleteCertificate(ctx context.Context, in *changeCertificateIn
 	if err != nil {
 		return nil, err
 	}
-	r := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/certificates", in.Name, in.IfMatch)
-	return s.ChangeWithoutBody(ctx, r, &statepb.Operation{Operation: &statepb.Operation_DeleteCertificate{DeleteCertificate: &statepb.DeleteCertificate{
-		Name: strings.ToLower(in.Name), Expected: expected,
-	}}})
+	request := endpoint.NewRequest(in.WriteInput, http.StatusNoContent, "DELETE /v1/certificates", in.Name, in.IfMatch)
+	deletion := &statepb.DeleteCertificate{Name: strings.ToLower(in.Name), Expected: expected}
+	op := &statepb.Operation{Operation: &statepb.Operation_DeleteCertificate{DeleteCertificate: deletion}}
+	return s.ChangeWithoutBody(ctx, request, op)
 }
 
 func (s *Service) renewCertificate(ctx context.Context, in *renewCertificateInput) (*endpoint.ChangeResult, error) {
-	r := endpoint.NewRequest(in.WriteInput, http.StatusAccepted, "POST /v1/certificates/renew", in.Name)
-	return s.ChangeWithoutBody(ctx, r, &statepb.Operation{Operation: &statepb.Operation_RenewCertificate{RenewCertificate: &statepb.RenewCertificate{
-		Name: strings.ToLower(in.Name),
-	}}})
+	request := endpoint.NewRequest(in.WriteInput, http.StatusAccepted, "POST /v1/certificates/renew", in.Name)
+	renewal := &statepb.RenewCertificate{Name: strings.ToLower(in.Name)}
+	op := &statepb.Operation{Operation: &statepb.Operation_RenewCertificate{RenewCertificate: renewal}}
+	return s.ChangeWithoutBody(ctx, request, op)
 }

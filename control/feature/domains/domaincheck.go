@@ -2,8 +2,10 @@ package domains
 
 import (
 	"context"
+	"net/netip"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/domains/certstatus"
 	"suodi/control/feature/domains/domaincheck"
 	"suodi/control/protocol/link"
 )
@@ -31,64 +33,69 @@ func (s *Service) registerDomainChecks(to *endpoint.Operations) {
 }
 
 func (s *Service) checkDomain(ctx context.Context, in *DomainPath) (*checkDomainOutput, error) {
-	got, err := s.getDomain(ctx, in)
+	domain, err := s.readDomain(ctx, in.Domain)
 	if err != nil {
 		return nil, err
 	}
-	d := &got.Body
-	addresses, dns := domaincheck.DNS(ctx, link.Domain(d.Name))
-	certificate, known := s.checkManaged(ctx, d.Name)
-	if !known {
-		certificate = domainCheck(domaincheck.Certificate(ctx, d.BaseURL, addresses))
-	}
-	checks := []domainCheck{domainCheck(dns), certificate}
-	say := func(name string, ok bool, detail string) {
-		result := domaincheck.OK
-		if !ok {
-			result = domaincheck.Advice
-		}
-		checks = append(checks, domainCheck{Name: name, Result: result, Detail: detail})
-	}
-	say("page_name", d.PageName != "", "pages show the name "+orName(d.PageName, d.Name+"; set page_name to a name that visitors know"))
-	say("footer", d.FooterText != "", orName(d.FooterText, "pages have no footer; if the law requires a licence number on them, set footer_text and footer_url"))
-	say("root", d.RootURL != "", "visitors to the bare domain "+orName(toURL(d.RootURL), "get a plain page; to redirect them, set root_url"))
-	say("not_found", true, "visitors to unknown links "+orName(toURL(d.NotFoundURL), "get a page saying that the link does not exist"))
+	addresses, dns := domaincheck.DNS(ctx, link.Domain(domain.Name))
+	findings := []domaincheck.Finding{dns, s.checkCertificate(ctx, domain, addresses)}
+	findings = append(findings, checkPages(domain)...)
 	out := &checkDomainOutput{}
-	out.Body.Domain, out.Body.Checks, out.Body.OK = d.Name, checks, true
-	for i, c := range checks {
-		checks[i].Detail = endpoint.ToReader(ctx, c.Detail)
-		out.Body.OK = out.Body.OK && c.Result != domaincheck.Lacking
+	out.Body.Domain = domain.Name
+	out.Body.OK = true
+	for _, finding := range findings {
+		finding.Detail = endpoint.ToReader(ctx, finding.Detail)
+		out.Body.Checks = append(out.Body.Checks, domainCheck(finding))
+		if finding.Result == domaincheck.Lacking {
+			out.Body.OK = false
+		}
 	}
 	return out, nil
 }
 
-// checkManaged reports problems of the certificate that the cluster keeps for a domain. known is
-// false when there is none, or no problem: then the certificate is checked as visitors see it.
-func (s *Service) checkManaged(ctx context.Context, name string) (check domainCheck, known bool) {
-	got, err := s.getCertificate(ctx, &CertificatePath{Name: name})
-	if err != nil {
-		return check, false
+// checkCertificate reports what is wrong with the certificate that the cluster manages for a domain. If there is none,
+// or nothing wrong with it, it checks the certificate that visitors get.
+func (s *Service) checkCertificate(ctx context.Context, domain domainBody, addresses []netip.Addr) domaincheck.Finding {
+	managed, err := s.readCertificate(ctx, domain.Name)
+	if err != nil || managed.State == certstatus.Valid && managed.HeldUp == nil {
+		return domaincheck.Certificate(ctx, domain.BaseURL, addresses)
 	}
-	check = domainCheck{Name: "certificate", Result: domaincheck.Advice, Detail: "the certificate is being issued"}
-	if up := got.Body.HeldUp; up != nil {
-		check.Detail = up.Detail + "; " + up.Hint
+	finding := advice("certificate", "the certificate is being issued")
+	if managed.HeldUp != nil {
+		finding.Detail = managed.HeldUp.Detail + "; " + managed.HeldUp.Hint
 	}
-	if got.Body.State == "failing" || got.Body.State == "expired" {
-		check.Result = domaincheck.Lacking
+	if managed.State == certstatus.Failing || managed.State == certstatus.Expired {
+		finding.Result = domaincheck.Lacking
 	}
-	return check, got.Body.State != "valid" || got.Body.HeldUp != nil
+	return finding
 }
 
-func orName(name, otherwise string) string {
-	if name == "" {
-		return otherwise
+// checkPages says what visitors see on a domain's own pages.
+func checkPages(domain domainBody) []domaincheck.Finding {
+	name := advice("page_name", "pages show the name "+domain.Name+"; set page_name to a name that visitors know")
+	if domain.PageName != "" {
+		name = passed("page_name", "pages show the name "+domain.PageName)
 	}
-	return name
+	footer := advice("footer",
+		"pages have no footer; if the law requires a licence number on them, set footer_text and footer_url")
+	if domain.FooterText != "" {
+		footer = passed("footer", domain.FooterText)
+	}
+	root := advice("root", "visitors to the bare domain get a plain page; to redirect them, set root_url")
+	if domain.RootURL != "" {
+		root = passed("root", "visitors to the bare domain go to "+domain.RootURL)
+	}
+	notFound := passed("not_found", "visitors to unknown links get a page saying that the link does not exist")
+	if domain.NotFoundURL != "" {
+		notFound.Detail = "visitors to unknown links go to " + domain.NotFoundURL
+	}
+	return []domaincheck.Finding{name, footer, root, notFound}
 }
 
-func toURL(url string) string {
-	if url == "" {
-		return ""
-	}
-	return "go to " + url
+func advice(check, detail string) domaincheck.Finding {
+	return domaincheck.Finding{Name: check, Result: domaincheck.Advice, Detail: detail}
+}
+
+func passed(check, detail string) domaincheck.Finding {
+	return domaincheck.Finding{Name: check, Result: domaincheck.OK, Detail: detail}
 }

@@ -1,7 +1,13 @@
 package domains
 
 import (
+	"errors"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/domains/domainfile"
 )
 
 // Service answers the feature's requests.
@@ -16,9 +22,18 @@ func New(core *endpoint.Core) *Service {
 
 // Register adds the feature's operations to the API.
 func (s *Service) Register(to *endpoint.Operations) {
+	to.Explain(problemOf)
 	s.registerDomains(to)
 	s.registerDomainFiles(to)
 	s.registerDomainChecks(to)
 	s.registerACME(to)
 	s.registerCertificates(to)
+}
+
+// problemOf gives the errors of the feature's rules their status.
+func problemOf(err error) *huma.ErrorModel {
+	if refused, ok := errors.AsType[*domainfile.Error](err); ok {
+		return endpoint.FieldProblem(http.StatusUnprocessableEntity, refused.Field, refused.Value, refused.Reason)
+	}
+	return nil
 }
