@@ -101,6 +101,11 @@ linters:
           control/feature/links/linkhistory|\
           control/feature/links/listing|\
           control/feature/links/newlink|\
+          control/feature/domains|\
+          control/feature/domains/certstatus|\
+          control/feature/domains/domainfile|\
+          control/feature/transfer|\
+          control/feature/transfer/oldservice|\
           control/lib/repeat|\
           control/protocol/feed/explain|\
           edge/answer|\

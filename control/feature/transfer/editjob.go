@@ -2,11 +2,13 @@ package transfer
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/transfer/bulk"
+	"suodi/control/state"
 	"suodi/control/state/statepb"
 )
 
@@ -63,22 +65,35 @@ func (s *Service) findEdit(ctx context.Context, id string) (*bulk.Job, error) {
 		return nil, err
 	}
 	if job == nil {
-		return nil, endpoint.Problem(http.StatusNotFound, "there is no edit "+id+"; GET /v1/edits lists the edits that are still kept")
+		return nil, endpoint.Problem(http.StatusNotFound,
+			"there is no edit "+id+"; GET /v1/edits lists the edits that are still kept")
 	}
 	return job, nil
 }
 
+// seesEdit reports whether a job is an edit of the caller's own, or the caller may change all links.
 func seesEdit(ctx context.Context, job *bulk.Job) bool {
-	return job.IsEdit() && (!endpoint.CallerOf(ctx).Grant().Limited() && endpoint.CallerOf(ctx).Grant().Change == nil || job.GetStartedBy() == endpoint.Actor(ctx))
+	grant := endpoint.CallerOf(ctx).Grant()
+	changesAll := !grant.Limited() && grant.Change == nil
+	return job.IsEdit() && (changesAll || job.GetStartedBy() == endpoint.Actor(ctx))
 }
 
 // editOf returns an edit as the API returns it, without its problems.
 func editOf(job *bulk.Job) editJob {
 	shown := showImport(job)
 	return editJob{
-		ID: shown.ID, Status: shown.Status, Reason: shown.Reason, What: shown.Name, DryRun: job.DryRun,
-		Changed: shown.Updated, Unchanged: shown.Unchanged, Skipped: shown.Skipped, Failed: shown.Failed,
-		StartedAt: shown.StartedAt, UpdatedAt: shown.UpdatedAt, StartedBy: shown.StartedBy,
+		ID:        shown.ID,
+		Status:    shown.Status,
+		Reason:    shown.Reason,
+		What:      shown.Name,
+		DryRun:    shown.DryRun,
+		Changed:   shown.Updated,
+		Unchanged: shown.Unchanged,
+		Skipped:   shown.Skipped,
+		Failed:    shown.Failed,
+		StartedAt: shown.StartedAt,
+		UpdatedAt: shown.UpdatedAt,
+		StartedBy: shown.StartedBy,
 	}
 }
 
@@ -93,7 +108,29 @@ func (s *Service) showEdit(ctx context.Context, job *bulk.Job) (editJob, error) 
 }
 
 func showEditNote(ctx context.Context, note *statepb.RowNote) editNote {
-	return editNote{Link: note.GetSlug(), Failed: note.GetFailed(), Field: note.GetField(), Text: endpoint.ToReader(ctx, note.GetText())}
+	row := showNote(ctx, note)
+	return editNote{Link: row.Slug, Failed: row.Failed, Field: row.Field, Text: row.Text}
+}
+
+func (s *Service) getEdit(ctx context.Context, in *EditPath) (*editOutput, error) {
+	job, err := s.findEdit(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	body, err := s.showEdit(ctx, job)
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, body), err
+}
+
+func (s *Service) cancelEdit(ctx context.Context, in *EditPath) (*struct{}, error) {
+	if _, err := s.findEdit(ctx, in.ID); err != nil {
+		return nil, err
+	}
+	err := s.bulk.Cancel(ctx, endpoint.Actor(ctx), in.ID)
+	refused, isRefused := errors.AsType[*state.RefusedError](err)
+	if isRefused && refused.Refusal == statepb.Refusal_REFUSAL_NO_IMPORT {
+		return nil, endpoint.Problem(http.StatusConflict, "edit "+in.ID+" is not running")
+	}
+	return nil, err
 }
 
 func (s *Service) listEdits(ctx context.Context, _ *struct{}) (*listEditsOutput, error) {
@@ -118,13 +155,14 @@ func (s *Service) listEditProblems(ctx context.Context, in *editProblemsInput) (
 	}
 	out := &editProblemsOutput{}
 	out.Body.Problems = []editNote{}
-	n := uint64(0)
+	var seen uint64
 	err = s.bulk.EachNote(ctx, job, func(note *statepb.RowNote) bool {
-		if n++; n <= in.Cursor {
+		seen++
+		if seen <= in.Cursor {
 			return true
 		}
 		if len(out.Body.Problems) == in.Limit {
-			out.Body.NextCursor = n - 1
+			out.Body.NextCursor = seen - 1
 			return false
 		}
 		out.Body.Problems = append(out.Body.Problems, showEditNote(ctx, note))

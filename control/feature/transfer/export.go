@@ -31,10 +31,11 @@ type exportInput struct {
 }
 
 func (s *Service) registerExports(to *endpoint.Operations) {
-	var names, kinds []string
-	for _, f := range exchange.Written() {
-		kind, _, _ := strings.Cut(f.ContentType(), ";")
-		names, kinds = append(names, string(f)), append(kinds, kind)
+	var names, mediaTypes []string
+	for _, format := range exchange.Written() {
+		mediaType, _, _ := strings.Cut(format.ContentType(), ";")
+		names = append(names, string(format))
+		mediaTypes = append(mediaTypes, mediaType)
 	}
 	export := endpoint.Operation(
 		"export-links", "GET /v1/exports", "links",
@@ -42,58 +43,79 @@ func (s *Service) registerExports(to *endpoint.Operations) {
 	)
 	export.Description = "All links as of one revision, given in the Suodi-Revision header. Formats: " + strings.Join(names, ", ") +
 		". A response that ends without its last chunk is incomplete. Formats that cannot represent a password, a limit or a pause omit links that have one: the trailer Suodi-Omitted says how many links were omitted, and Suodi-Omitted-Link lists the first of them, each with the reason. Suodi-Omitted-Field lists each field that was dropped from the other links, with the number of links. Secret filter parameters are shown as ***."
-	export.Responses = endpoint.TextOf("The file.", kinds...)
+	export.Responses = endpoint.TextOf("The file.", mediaTypes...)
 	endpoint.Register(to, export, s.export)
 }
 
 func (s *Service) export(ctx context.Context, in *exportInput) (*huma.StreamResponse, error) {
-	format := exchange.Format(in.Format)
-	if _, err := exchange.NewWriter(nil, format, nil); err != nil {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
-	}
-	if in.Spreadsheet && format != exchange.CSV {
-		return nil, endpoint.InQuery(endpoint.FieldProblem(http.StatusUnprocessableEntity, "spreadsheet", "", "only works with format=csv; leave it out"))
-	}
-	if in.Hashes && !endpoint.CallerOf(ctx).Grant().Has(auth.Admin) {
-		return nil, endpoint.Problem(http.StatusForbidden, "passwords requires a token with the admin scope")
-	}
-	if listing.Order(in.Sort) == listing.ByClicks && !endpoint.CallerOf(ctx).SeesClicks() {
-		return nil, endpoint.ErrNoClicks
+	caller := endpoint.CallerOf(ctx)
+	if err := in.check(caller); err != nil {
+		return nil, err
 	}
 	query, err := s.links.QueryOf(ctx, in.LinkFilter)
 	if err != nil {
 		return nil, err
 	}
-	out := bulk.Export{Format: format, Query: query, Spreadsheet: in.Spreadsheet, PasswordHashes: in.Hashes, HideClicks: !endpoint.CallerOf(ctx).SeesClicks()}
-	// Errors must be returned before the response begins.
-	if err := s.ReadAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
+	task := bulk.Export{
+		Format:         exchange.Format(in.Format),
+		Query:          query,
+		Spreadsheet:    in.Spreadsheet,
+		PasswordHashes: in.Hashes,
+		HideClicks:     !caller.SeesClicks(),
+	}
+	// The state is read whatever the order, because errors must be returned before the response begins.
+	err = s.ReadAsAsked(in.Stale)(ctx, func(r raftstore.Reader) error {
 		view, err := s.Catalog.Read(r)
 		if err == nil && listing.Order(in.Sort) == listing.ByClicks {
 			days := listing.Days(view, s.Now())
-			out.By = &[2]clicks.Day{days.From, days.To}
+			task.By = &[2]clicks.Day{days.From, days.To}
 		}
 		return err
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
-	return &huma.StreamResponse{Body: func(answer huma.Context) {
-		omitted, err := s.bulk.Export(ctx, out, func(revision link.Revision) io.Writer {
-			answer.SetHeader("Content-Type", format.ContentType())
-			answer.SetHeader("Suodi-Revision", revision.String())
-			if !format.HoldsAll() { // curl --include prints trailers after the links
-				answer.SetHeader("Trailer", "Suodi-Omitted, Suodi-Omitted-Link, Suodi-Omitted-Field")
-			}
-			answer.SetHeader("Content-Disposition", fmt.Sprintf("attachment; filename=%q", "suodi-links."+format.Extension()))
-			return endpoint.SendHeader(answer)
-		})
-		if err != nil {
-			s.Log(ctx).Warn("cannot complete export", "error", err)
-			panic(http.ErrAbortHandler) // so that the client sees that it is incomplete
+	return &huma.StreamResponse{Body: func(answer huma.Context) { s.sendExport(ctx, answer, task) }}, nil
+}
+
+// check refuses parameters that do not fit together, or that ask for more than the caller may see.
+func (in *exportInput) check(caller endpoint.Caller) error {
+	format := exchange.Format(in.Format)
+	if _, err := exchange.NewWriter(nil, format, nil); err != nil {
+		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
+	}
+	if in.Spreadsheet && format != exchange.CSV {
+		return endpoint.InQuery(endpoint.InvalidField("spreadsheet", "", "only works with format=csv; leave it out"))
+	}
+	if in.Hashes && !caller.Grant().Has(auth.Admin) {
+		return endpoint.Problem(http.StatusForbidden, "passwords requires a token with the admin scope")
+	}
+	if listing.Order(in.Sort) == listing.ByClicks && !caller.SeesClicks() {
+		return endpoint.ErrNoClicks
+	}
+	return nil
+}
+
+func (s *Service) sendExport(ctx context.Context, answer huma.Context, task bulk.Export) {
+	format := task.Format
+	begin := func(revision link.Revision) io.Writer {
+		answer.SetHeader("Content-Type", format.ContentType())
+		answer.SetHeader("Suodi-Revision", revision.String())
+		if !format.HoldsAll() { // Other formats get no trailers, because curl --include prints them after the links.
+			answer.SetHeader("Trailer", "Suodi-Omitted, Suodi-Omitted-Link, Suodi-Omitted-Field")
 		}
-		if !format.HoldsAll() {
-			setOmitted(answer, omitted)
-		}
-	}}, nil
+		fileName := "suodi-links." + format.Extension()
+		answer.SetHeader("Content-Disposition", fmt.Sprintf("attachment; filename=%q", fileName))
+		return endpoint.SendHeader(answer)
+	}
+	omitted, err := s.bulk.Export(ctx, task, begin)
+	if err != nil {
+		s.Log(ctx).Warn("cannot complete export", "error", err)
+		panic(http.ErrAbortHandler) // The client must see that the file is incomplete.
+	}
+	if !format.HoldsAll() {
+		setOmitted(answer, omitted)
+	}
 }
 
 // shownOmitted is how many omitted links the trailers of an export name.
@@ -102,10 +124,11 @@ const shownOmitted = 20
 // setOmitted sets the trailers of an export.
 func setOmitted(answer huma.Context, omitted exchange.Omitted) {
 	answer.SetHeader("Suodi-Omitted", strconv.FormatUint(omitted.Count, 10))
-	for _, f := range omitted.Fields {
-		answer.AppendHeader("Suodi-Omitted-Field", f.Name+" "+strconv.FormatUint(f.Links, 10))
+	for _, field := range omitted.Fields {
+		answer.AppendHeader("Suodi-Omitted-Field", field.Name+" "+strconv.FormatUint(field.Links, 10))
 	}
-	for _, left := range omitted.Links[:min(len(omitted.Links), shownOmitted)] {
-		answer.AppendHeader("Suodi-Omitted-Link", string(left.Link.Domain)+"/"+left.Link.Slug.Escaped()+" "+left.Reason)
+	for _, omission := range omitted.Links[:min(len(omitted.Links), shownOmitted)] {
+		name := string(omission.Link.Domain) + "/" + omission.Link.Slug.Escaped()
+		answer.AppendHeader("Suodi-Omitted-Link", name+" "+omission.Reason)
 	}
 }

@@ -7,8 +7,6 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"sync/atomic"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -18,17 +16,6 @@ import (
 	"suodi/control/feature/transfer/exchange"
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
-)
-
-const (
-	// maxStall is how long an import waits for its file in total, beyond the time that the
-	// file takes at minImportRate, in bytes a second. So clients that send a byte now and then
-	// cannot keep others from importing.
-	maxStall      = time.Minute
-	minImportRate = 1 << 10
-	// MaxDrain is how much of a refused body is read, in bytes: many clients read the
-	// response only once they have sent everything.
-	MaxDrain = 64 << 20
 )
 
 type importInput struct {
@@ -60,42 +47,6 @@ func (in *importInput) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
-// uploadedFile is the body of a request. Reads fail when the client sends it too slowly.
-type uploadedFile struct {
-	from    io.Reader
-	control *http.ResponseController
-	stall   time.Duration // that is left: see maxStall
-	stopped atomic.Bool
-	ended   atomic.Bool // read to its end
-}
-
-// Stop implements bulk.File.
-func (f *uploadedFile) Stop() {
-	f.stopped.Store(true)
-	if f.ended.Load() {
-		return // a deadline would now make the server treat the client as disconnected, in later requests as well
-	}
-	_ = f.control.SetReadDeadline(time.Unix(1, 0)) // for errors, see Read
-}
-
-func (f *uploadedFile) Read(p []byte) (int, error) {
-	began := time.Now()
-	// Only bodies that are not read from a connection have no deadlines; those cannot stall.
-	_ = f.control.SetReadDeadline(began.Add(f.stall))
-	if f.stopped.Load() {
-		return 0, context.Canceled
-	}
-	n, err := f.from.Read(p)
-	earned := time.Duration(n) * time.Second / minImportRate
-	f.stall = min(maxStall, f.stall-time.Since(began)+earned)
-	if errors.Is(err, io.EOF) {
-		f.ended.Store(true)
-		// With a deadline, the server would wait for more of the body before it responds.
-		_ = f.control.SetReadDeadline(time.Time{})
-	}
-	return n, err
-}
-
 func (s *Service) registerImports(to *endpoint.Operations) {
 	create := endpoint.Operation(
 		"import-links", "POST /v1/imports", "links",
@@ -110,33 +61,41 @@ func (s *Service) registerImports(to *endpoint.Operations) {
 		"text/csv":                 {Schema: &huma.Schema{Type: "string"}},
 		"application/octet-stream": {Schema: &huma.Schema{Type: "string", Format: "binary"}},
 	}}
-	create.MaxBodyBytes = 0 // it reads the file itself, as a stream
+	create.MaxBodyBytes = 0 // The handler reads the file itself, as a stream.
 	endpoint.Register(to, create, s.importFile)
 	s.registerImportViews(to)
 }
 
 func formatNames() (names []string) {
-	for _, f := range exchange.Formats() {
-		names = append(names, string(f))
+	for _, format := range exchange.Formats() {
+		names = append(names, string(format))
 	}
 	return names
 }
 
-// conflicts are the values of on_conflict.
+// conflicts are the values of on_conflict. That for fail is the zero value.
 var conflicts = map[string]statepb.Conflict{
-	"skip": statepb.Conflict_CONFLICT_SKIP, "update": statepb.Conflict_CONFLICT_UPDATE, // fail is the zero value
+	"skip":   statepb.Conflict_CONFLICT_SKIP,
+	"update": statepb.Conflict_CONFLICT_UPDATE,
 }
 
 func (s *Service) importFile(ctx context.Context, in *importInput) (*importOutput, error) {
 	job, err := s.runImport(ctx, in)
-	if err != nil {
-		_, _ = io.CopyN(io.Discard, in.body, MaxDrain) // best effort
-		if unclear := (*exchange.ColumnsError)(nil); in.Columns && in.DryRun && errors.As(err, &unclear) {
-			return &importOutput{Body: importJob{ID: in.ID, Status: "failed", DryRun: true, Reason: endpoint.ToReader(ctx, err.Error()), Columns: unclear.Columns}}, nil
-		}
+	if err == nil {
+		return s.answerImport(ctx, job)
+	}
+	_, _ = io.CopyN(io.Discard, in.body, MaxDrain) // If this fails, the client only misses the answer.
+	unclear, isUnclear := errors.AsType[*exchange.ColumnsError](err)
+	if !isUnclear || !in.Columns || !in.DryRun {
 		return nil, err
 	}
-	return s.answerImport(ctx, job)
+	return &importOutput{Body: importJob{
+		ID:      in.ID,
+		Status:  importStatuses[statepb.ImportStatus_IMPORT_STATUS_FAILED],
+		DryRun:  true,
+		Reason:  endpoint.ToReader(ctx, err.Error()),
+		Columns: unclear.Columns,
+	}}, nil
 }
 
 func (s *Service) runImport(ctx context.Context, in *importInput) (*bulk.Job, error) {
@@ -149,27 +108,41 @@ func (s *Service) runImport(ctx context.Context, in *importInput) (*bulk.Job, er
 		return nil, err
 	}
 	if in.ID == "" {
-		in.ID = strings.ToLower(rand.Text())
+		in.ID = newJobID()
 	}
 	task := bulk.Import{
-		ID: in.ID, Actor: endpoint.Actor(ctx), Links: checker, File: in.body, Size: uint64(in.length), Hash: in.Hash, Options: options,
-		Parameters: in.parameters(), Conflict: conflicts[in.OnConflict], DryRun: in.DryRun, Tags: in.Tag,
+		ID:         in.ID,
+		Actor:      endpoint.Actor(ctx),
+		Links:      checker,
+		File:       in.body,
+		Size:       uint64(in.length),
+		Hash:       in.Hash,
+		Options:    options,
+		Parameters: in.parameters(),
+		Conflict:   conflicts[in.OnConflict],
+		DryRun:     in.DryRun,
+		Tags:       in.Tag,
 	}
 	if in.Compare != "" {
-		var done func()
-		if task.Compare, done, err = s.comparison(ctx, in, checker.View); err != nil {
+		comparison, done, err := s.comparison(ctx, in, checker.View)
+		if err != nil {
 			return nil, err
 		}
 		defer done()
+		task.Compare = comparison
 	}
 	if in.Template != "" {
-		if task.Template, err = s.links.TemplateOf(ctx, in.Template); err != nil {
+		task.Template, err = s.links.TemplateOf(ctx, in.Template)
+		if err != nil {
 			return nil, err
 		}
 		task.Parameters = append(task.Parameters, []string{in.Template})
 	}
 	return s.bulk.Import(ctx, task)
 }
+
+// newJobID returns an id for an import or an edit.
+func newJobID() string { return strings.ToLower(rand.Text()) }
 
 // parameters are those that must be the same when an import is resumed.
 func (in *importInput) parameters() [][]string {
@@ -185,33 +158,18 @@ func (in *importInput) parameters() [][]string {
 
 // options returns how to read the file.
 func (in *importInput) options() (exchange.Options, error) {
-	o, err := exchange.Arguments{
-		Format: in.Format, Name: in.Name, Map: in.Map, Domain: in.Domain, Delimiter: in.Delimiter, Encoding: in.Encoding, Site: in.Site,
-	}.Options()
-	var field *link.FieldError
-	if err != nil && !errors.As(err, &field) {
-		return o, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
+	arguments := exchange.Arguments{
+		Format:    in.Format,
+		Name:      in.Name,
+		Map:       in.Map,
+		Domain:    in.Domain,
+		Delimiter: in.Delimiter,
+		Encoding:  in.Encoding,
+		Site:      in.Site,
 	}
-	return o, err
-}
-
-// jobStatuses are the statuses for errors of imports and edits.
-var jobStatuses = map[bulk.Kind]int{
-	bulk.Invalid:  http.StatusUnprocessableEntity,
-	bulk.Conflict: http.StatusConflict,
-	bulk.Busy:     http.StatusTooManyRequests,
-	bulk.Stalled:  http.StatusRequestTimeout,
-}
-
-// transferProblem returns the problem for an error of a job or of a file's columns.
-func transferProblem(err error) *huma.ErrorModel {
-	var job *bulk.Error
-	var columns *exchange.ColumnsError
-	switch {
-	case errors.As(err, &job):
-		return endpoint.Problem(jobStatuses[job.Kind], err.Error())
-	case errors.As(err, &columns):
-		return endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
+	options, err := arguments.Options()
+	if _, namesField := errors.AsType[*link.FieldError](err); err != nil && !namesField {
+		return options, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
 	}
-	return nil
+	return options, err
 }

@@ -4,9 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"regexp"
-	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -14,8 +11,8 @@ import (
 	"suodi/control/feature/links"
 	"suodi/control/feature/transfer/bulk"
 	"suodi/control/feature/transfer/exchange/compare"
+	"suodi/control/feature/transfer/oldservice"
 	"suodi/control/protocol/link"
-	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
@@ -25,69 +22,43 @@ const compareTimeout = 10 * time.Second
 
 // comparison returns the functions that compare the links of a file with those of the service that
 // they come from, and one to call afterwards.
-func (s *Service) comparison(ctx context.Context, in *importInput, known *catalog.View) (*bulk.Comparison, func(), error) {
+func (s *Service) comparison(
+	ctx context.Context, in *importInput, view *catalog.View,
+) (comparison *bulk.Comparison, done func(), err error) {
 	if !in.DryRun {
 		return nil, nil, endpoint.Problem(http.StatusUnprocessableEntity, "compare is for dry runs; add dry_run=true")
 	}
-	if s.named == nil {
+	if s.transport == nil {
 		return nil, nil, endpoint.Problem(http.StatusServiceUnavailable, "this node does not connect to other services")
 	}
-	at, err := s.oldService(ctx, in.Compare, known)
+	address, err := endpoint.Local(ctx, s.Core, func(r raftstore.Reader) (*url.URL, error) {
+		return oldservice.Parse(r, view, in.Compare)
+	})
 	if err != nil {
 		return nil, nil, err
 	}
-	old := compare.New(compare.Config{URL: at, Transport: s.named, Timeout: compareTimeout, Agent: s.agent})
+	old := compare.New(compare.Config{URL: address, Transport: s.transport, Timeout: compareTimeout, Agent: s.agent})
 	var requests atomic.Int64
-	done := func() {
-		if n := requests.Load(); n > 0 {
-			s.Log(ctx).Info("requested links from another service to compare them", "host", at.Host, "requests", n, "import", in.ID, "token", endpoint.Actor(ctx))
+	askOld := func(ctx context.Context, slug link.Slug) compare.Answer {
+		answer := old.Ask(ctx, "", slug, "")
+		requests.Add(int64(answer.Requests))
+		return answer
+	}
+	done = func() {
+		if count := requests.Load(); count > 0 {
+			s.Log(ctx).Info("requested links from another service to compare them",
+				"host", address.Host, "requests", count, "import", in.ID, "token", endpoint.Actor(ctx))
 		}
 	}
-	return &bulk.Comparison{
-		Name: at.Host,
-		Old: func(ctx context.Context, slug link.Slug) compare.Answer {
-			answer := old.Ask(ctx, "", slug, "")
-			requests.Add(int64(answer.Requests))
-			return answer
-		},
-		Here: func(ctx context.Context, key link.Key) compare.Answer {
-			said, err := s.links.Explain(ctx, &links.ExplainInput{LinkPath: links.LinkPath{Domain: string(key.Domain), Slug: string(key.Slug)}})
-			if err != nil {
-				return compare.Answer{Err: err}
-			}
-			return compare.Answer{Status: said.Body.Status, Location: said.Body.Location}
-		},
-	}, done, nil
+	return &bulk.Comparison{Name: address.Host, Old: askOld, Here: s.askEdge}, done, nil
 }
 
-// hostName matches hosts that are names: no top-level domain begins with a digit, while every
-// notation of an address ends in a number or a bracket.
-var hostName = regexp.MustCompile(`(^|\.)[a-z][a-z0-9-]*$`)
-
-// oldService parses the URL of the service that links come from. Users must not reach hosts in our
-// own network through it: Config.Named refuses private addresses, and this function everything
-// that looks like an address.
-func (s *Service) oldService(ctx context.Context, text string, known *catalog.View) (*url.URL, error) {
-	u, err := url.Parse(strings.TrimSpace(text))
+// askEdge returns how an edge would answer a visit to a link.
+func (s *Service) askEdge(ctx context.Context, key link.Key) compare.Answer {
+	path := links.LinkPath{Domain: string(key.Domain), Slug: string(key.Slug)}
+	explanation, err := s.links.Explain(ctx, &links.ExplainInput{LinkPath: path})
 	if err != nil {
-		u = &url.URL{}
+		return compare.Answer{Err: err}
 	}
-	usual, web := map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	host, err := link.ParseDomain(u.Hostname())
-	if err != nil || !web || !hostName.MatchString(string(host)) || u.Port() != "" && u.Port() != usual || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "compare "+strconv.Quote(text)+" must be an address like https://bit.ly, with a host name and no port")
-	}
-	_, ours := known.Domains[host]
-	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		certificate, err := state.GetCertificate(r, string(host))
-		ours = ours || certificate != nil && certificate.GetConsole()
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	if ours {
-		return nil, endpoint.Problem(http.StatusUnprocessableEntity, "compare "+strconv.Quote(text)+" is on one of your own domains, which edges serve; `suodi import verify` can compare with any address")
-	}
-	return &url.URL{Scheme: u.Scheme, Host: string(host), Path: u.Path}, nil
+	return compare.Answer{Status: explanation.Body.Status, Location: explanation.Body.Location}
 }
