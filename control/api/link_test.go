@@ -462,6 +462,19 @@ func TestBatch(t *testing.T) {
 	}
 }
 
+// Rows that name no template are completed like single links: by their kind, and by the template of a creator's role.
+func TestBatchFillsRowsWithoutTemplate(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	const paid = `{"links":[{"url":"https://example.org/","live":{"kind":"paid","slots":[{"name":"Members"}]}}]}`
+	n.do("POST", "/v1/links/batch", paid).want(200).is("1", "created").is("true", "results", 0, "link", "live", "pass")
+
+	n.do("PUT", "/v1/templates/poster", `{"fields":{"title":"Poster"}}`).want(200)
+	creator := n.invite("Cara", `"role":"creator","template":"poster"`)
+	const plain = `{"links":[{"url":"https://example.org/"}]}`
+	creator.do("POST", "/v1/links/batch", plain).want(200).is("1", "created").is("Poster", "results", 0, "link", "title")
+}
+
 // A batch that is retried with its key gets results for all of its rows, even if a row that failed
 // has become valid since.
 func TestBatchRetryAfterCatalogChange(t *testing.T) {

@@ -25,14 +25,14 @@ type BatchRow struct {
 	Err error
 
 	size int    // see newlink.RowSize
-	raw  []byte // the row as sent, if it has a template
+	raw  []byte // the row as sent, which tells templates and kinds what it leaves out
 }
 
 // UnmarshalJSON decodes a row. It never fails, but sets Err.
 func (r *BatchRow) UnmarshalJSON(data []byte) error {
 	r.Err = r.decode(data)
 	r.size = newlink.RowSize(len(data), &r.LinkFields)
-	if r.Template != "" {
+	if r.Err == nil {
 		r.raw = bytes.Clone(data)
 	}
 	return nil
