@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"runtime"
-	collector "runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -14,10 +13,6 @@ import (
 
 // A request may make the heap grow by so many bytes, which leaves a node room for garbage within 300 MB.
 const maxGrowth = 200 << 20
-
-// largeBodyGC is the collector's percentage while a large body is sent. Garbage may pile up in proportion to the whole
-// heap, which also has the client's copy of the body and what other tests have left; that is not the request's doing.
-const largeBodyGC = 20
 
 // largeBodies are the limits of the operations that accept more than 1 MiB of JSON, in bytes.
 var largeBodies = map[string]int{
@@ -139,15 +134,8 @@ func (n *node) attempt(h hostileRequest, body string) *answer {
 func TestBudgetRequestMemory(t *testing.T) {
 	n := open(t)
 	n.do("PUT", "/v1/domains/go.example.com", `{"default":true}`)
-	usualGC := collector.SetGCPercent(largeBodyGC)
-	defer collector.SetGCPercent(usualGC)
 	for _, h := range n.hostileRequests(t) {
 		body := h.make()
-		percent := usualGC
-		if len(body) > 8<<20 {
-			percent = largeBodyGC
-		}
-		collector.SetGCPercent(percent)
 		if len(body) > 1<<20 || h.contentType != "application/json" {
 			runtime.GC() // else what making the body left behind would hide the growth
 		}

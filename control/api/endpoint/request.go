@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"hash"
 	"strings"
 
 	"suodi/control/lib/shape"
@@ -65,10 +66,21 @@ func digestOf(parts []string) (digest [sha256.Size]byte) {
 	h := sha256.New()
 	for _, part := range parts {
 		h.Write(binary.LittleEndian.AppendUint64(nil, uint64(len(part))))
-		h.Write([]byte(part))
+		hashText(h, part)
 	}
 	h.Sum(digest[:0])
 	return digest
+}
+
+// hashText adds a text to a hash piece by piece: it may be a whole uploaded file, which is too large to copy.
+func hashText(h hash.Hash, text string) {
+	const pieceSize = 32 << 10
+	piece := make([]byte, min(len(text), pieceSize))
+	for text != "" {
+		n := copy(piece, text)
+		h.Write(piece[:n])
+		text = text[n:]
+	}
 }
 
 // maxSortedValues is how many values sortedKeys decodes at once: more than any body but a batch may have.

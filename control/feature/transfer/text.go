@@ -24,7 +24,7 @@ func DecodeText(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
 	}
-	text := bytes.NewBuffer(make([]byte, 0, min(3*len(body), maxDecoded)+2*bytes.MinRead))
+	text := bytes.NewBuffer(make([]byte, 0, min(charset.MaxGrowth*len(body), maxDecoded)+2*bytes.MinRead))
 	if _, err := text.ReadFrom(io.LimitReader(from, maxDecoded+1)); err != nil {
 		return nil, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
 	}

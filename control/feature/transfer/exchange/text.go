@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
@@ -145,6 +146,7 @@ type decoder struct {
 	open     bool   // detect the encoding at the first non-ASCII line
 	sample   string // text by which it was detected
 	rest     []byte // decoded but not read yet
+	buffer   []byte // empty; its capacity holds one decoded line after the other
 	err      error
 }
 
@@ -161,7 +163,8 @@ func (d *decoder) Read(p []byte) (int, error) {
 		if d.open && !charset.IsASCII(line) {
 			line = d.detect(bytes.Clone(line))
 		}
-		d.rest, _ = d.encoding.Decode(line) // invalid lines are reported with their records
+		d.buffer = slices.Grow(d.buffer, charset.MaxGrowth*len(line))
+		d.rest, _ = d.encoding.DecodeInto(d.buffer, line) // invalid lines are reported with their records
 	}
 	n := copy(p, d.rest)
 	d.rest = d.rest[n:]

@@ -16,7 +16,11 @@ import (
 	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/traditionalchinese"
+	"golang.org/x/text/transform"
 )
+
+// MaxGrowth is how many bytes of UTF-8 one byte of another encoding becomes at most.
+const MaxGrowth = 3
 
 // Encoding is a character encoding. The zero Encoding is UTF-8.
 type Encoding struct {
@@ -109,12 +113,16 @@ func Named(name string) (Encoding, error) {
 // Decode returns a line in UTF-8. A file may mix lines in UTF-8 and in its
 // encoding. A line that is valid in neither is returned unchanged, and ok is
 // false.
-func (e Encoding) Decode(line []byte) (text []byte, ok bool) {
+func (e Encoding) Decode(line []byte) (text []byte, ok bool) { return e.DecodeInto(nil, line) }
+
+// DecodeInto is Decode that overwrites a buffer instead of allocating one, if its capacity is enough. MaxGrowth times
+// the line's length always is.
+func (e Encoding) DecodeInto(buffer, line []byte) (text []byte, ok bool) {
 	valid := utf8.Valid(line)
 	if e.table == nil || IsASCII(line) {
 		return line, valid
 	}
-	decoded, sound := e.decode(line)
+	decoded, sound := e.decodeInto(buffer, line)
 	switch {
 	case valid && (!sound || cost(string(line)) <= cost(string(decoded))):
 		return line, true
@@ -126,8 +134,10 @@ func (e Encoding) Decode(line []byte) (text []byte, ok bool) {
 
 // decode decodes a line that is not UTF-8. sound reports that all bytes are
 // valid in the encoding.
-func (e Encoding) decode(line []byte) (text []byte, sound bool) {
-	text, err := e.table.NewDecoder().Bytes(line)
+func (e Encoding) decode(line []byte) (text []byte, sound bool) { return e.decodeInto(nil, line) }
+
+func (e Encoding) decodeInto(buffer, line []byte) (text []byte, sound bool) {
+	text, _, err := transform.Append(e.table.NewDecoder(), buffer[:0], line)
 	return text, err == nil && !bytes.ContainsRune(text, utf8.RuneError)
 }
 
