@@ -48,6 +48,7 @@ func withLiveCode(t *testing.T, test func(raftstore.Reader, *catalog.View, *link
 	for _, code := range versions {
 		update := &statepb.UpdateLink{}
 		read(func(_ raftstore.Reader, _ *catalog.View, l *link.Link) {
+			l.Kind = link.KindLive
 			l.Live = &link.Live{Keep: 7, Slots: []link.Slot{
 				{ID: 1, Name: "Tea 1", URL: code.URL, Ends: code.Ends, Size: 200, Members: 195},
 				{ID: 2, Name: "Tea 2", URL: wechat + "2"},

@@ -27,6 +27,7 @@ func newWorld(t *testing.T, next link.Slug) world {
 	w.AddLink("shop", "https://shop.example/")
 	w.AddLink("join", "https://shop.example/full")
 	w.change(func(_ raftstore.Reader, l *link.Link) error {
+		l.Kind = link.KindLive
 		l.Live = &link.Live{Keep: 7, Next: next, Slots: []link.Slot{
 			{ID: 1, Name: "One", URL: "https://chat.example/1"},
 			{ID: 2, Name: "Two", URL: "https://chat.example/2"},
