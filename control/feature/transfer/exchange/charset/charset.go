@@ -122,7 +122,7 @@ func (e Encoding) DecodeInto(buffer, line []byte) (text []byte, ok bool) {
 	if e.table == nil || IsASCII(line) {
 		return line, valid
 	}
-	decoded, sound := e.decodeInto(buffer, line)
+	decoded, sound := e.decode(buffer, line)
 	switch {
 	case valid && (!sound || cost(string(line)) <= cost(string(decoded))):
 		return line, true
@@ -134,9 +134,7 @@ func (e Encoding) DecodeInto(buffer, line []byte) (text []byte, ok bool) {
 
 // decode decodes a line that is not UTF-8. sound reports that all bytes are
 // valid in the encoding.
-func (e Encoding) decode(line []byte) (text []byte, sound bool) { return e.decodeInto(nil, line) }
-
-func (e Encoding) decodeInto(buffer, line []byte) (text []byte, sound bool) {
+func (e Encoding) decode(buffer, line []byte) (text []byte, sound bool) {
 	text, _, err := transform.Append(e.table.NewDecoder(), buffer[:0], line)
 	return text, err == nil && !bytes.ContainsRune(text, utf8.RuneError)
 }
