@@ -68,7 +68,7 @@ func (o *onLoop) Answer(conn net.Conn, received, out []byte) (response []byte, a
 		}
 		answered = len(received) - o.received.Len() - o.reader.Buffered()
 		closing = o.head.ConnectionClose() || o.server.leaving.Load() || o.server.stopping.Load()
-		if o.response.Plain {
+		if o.response.IsBareRedirect {
 			out = o.appendRedirect(out, closing)
 		} else {
 			o.encoder.Reset()

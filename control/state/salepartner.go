@@ -25,9 +25,9 @@ const (
 	MaxPartners = 10_000
 	// PartnerTag begins the tag of a partner's links, which their name follows.
 	PartnerTag = "partner:"
-	// CommissionDays is how many days one after the other have their commissions read again when one of them changes.
-	// Changing it breaks compatibility.
-	CommissionDays = 8
+	// CommissionPeriodDays is how many days one after the other have their commissions read again when one of them
+	// changes. Changing it breaks compatibility.
+	CommissionPeriodDays = 8
 	// commissionOf is a table behind prefixSale with partners' commissions, and commissionsAt one with the revisions at which
 	// they last changed, by the first of those days. Changing them breaks compatibility.
 	commissionOf, commissionsAt = 'p', 'o'
@@ -128,7 +128,7 @@ func commissionsAtKey(commission []byte) []byte {
 	day := bytes.IndexByte(commission, 0) + 1
 	k := bytes.Clone(commission[:day+2])
 	k[1] = commissionsAt
-	binary.BigEndian.PutUint16(k[day:], binary.BigEndian.Uint16(k[day:])/CommissionDays*CommissionDays)
+	binary.BigEndian.PutUint16(k[day:], binary.BigEndian.Uint16(k[day:])/CommissionPeriodDays*CommissionPeriodDays)
 	return k
 }
 
@@ -203,9 +203,10 @@ func (a *applier) noteCommission(sale *feedpb.Sale, ending string, noted []byte)
 	return errors.Join(err, a.setPlain(at, c))
 }
 
-// CommissionsAt says when a partner's commissions last changed, other than by a change of the partner, by the first of
-// CommissionDays. It is unknown of days of which some have expired.
-func CommissionsAt(r raftstore.Reader, partner string) (map[clicks.Day]string, error) {
+// CommissionChangeMarks returns a text for each period of a partner's commissions, by its first day, that is another
+// one after they have changed, other than by a change of the partner. A period of which some days have expired
+// has none.
+func CommissionChangeMarks(r raftstore.Reader, partner string) (map[clicks.Day]string, error) {
 	at, prefix := map[clicks.Day]string{}, key(prefixSale, []byte{commissionsAt}, []byte(partner), []byte{0})
 	return at, each(r, prefix, func(k, value []byte) error {
 		at[clicks.Day(binary.BigEndian.Uint16(k[len(prefix):]))] = string(value)

@@ -14,7 +14,7 @@ func opensApp(target []byte) bool {
 // findDeepLink finds the URL that opens the destination in an app on the visitor's system. Other targets have none,
 // and neither have links with their own card, which answer everybody the same.
 func (v *visit) findDeepLink() flow {
-	if !v.record.HasShown() || v.diverted || v.hasCard() {
+	if !v.record.HasCardOrDeepLinks() || v.diverted || v.hasCard() {
 		return proceed
 	}
 	v.deepLink = v.composeDeepLink()
@@ -107,7 +107,7 @@ func (v *visit) isInApp() bool { return overlap(&v.slot.Visit.Platforms, &v.rout
 // apps, or only after a tap.
 func (v *visit) offerApp(result outcome) flow {
 	return v.show(page.Launch, result, &page.Data{
-		Lang: v.language(), ShortURL: borrow(v.shortURL(v.request.Target)), App: borrow(v.target),
+		Lang: v.language(), ShortURL: borrowString(v.shortURL(v.request.Target)), App: borrowString(v.target),
 	})
 }
 
@@ -115,9 +115,9 @@ func (v *visit) offerApp(result outcome) flow {
 func (v *visit) offerDeepLink() flow {
 	data := page.Data{
 		Lang:     v.language(),
-		ShortURL: borrow(v.shortURL(v.request.Target)),
-		App:      borrow(v.deepLink),
-		Target:   borrow(v.target),
+		ShortURL: borrowString(v.shortURL(v.request.Target)),
+		App:      borrowString(v.deepLink),
+		Target:   borrowString(v.target),
 	}
 	v.nameApp(&data)
 	return v.show(page.Open, outcomeAppOffered, &data)

@@ -45,11 +45,11 @@ func (v *visit) isItself(url []byte) bool {
 	if v.seemsEncrypted() { // a proxy in front may have decrypted it
 		scheme = "https://"
 	}
-	rest, sameScheme := strings.CutPrefix(borrow(url), scheme)
+	rest, sameScheme := strings.CutPrefix(borrowString(url), scheme)
 	if !sameScheme {
 		return false
 	}
-	rest, sameHost := strings.CutPrefix(rest, borrow(v.request.Host))
+	rest, sameHost := strings.CutPrefix(rest, borrowString(v.request.Host))
 	if !sameHost {
 		return false
 	}

@@ -22,10 +22,10 @@ func (v *visit) showCard() flow {
 	title, text, picture := v.record.Card()
 	pictureURL := v.cardPictureURL(picture)
 	return v.show(page.Card, outcomeCard, &page.Data{
-		ShortURL: borrow(v.shortURL(v.request.path())),
-		Target:   borrow(v.target),
-		Title:    borrow(title),
-		Text:     borrow(text),
+		ShortURL: borrowString(v.shortURL(v.request.path())),
+		Target:   borrowString(v.target),
+		Title:    borrowString(title),
+		Text:     borrowString(text),
 		Image:    pictureURL,
 	})
 }
@@ -44,14 +44,15 @@ func (v *visit) setCard(data *page.Data) {
 // cardPictureURL returns where chats fetch the picture on a card.
 func (v *visit) cardPictureURL(picture []byte) string {
 	if !bytes.HasPrefix(picture, []byte("data:")) {
-		return borrow(picture)
+		return borrowString(picture)
 	}
 	return withoutPlus(v.domain.baseURL+string(v.request.path())) + "+?" + cardQuery
 }
 
-// answerCardPicture answers a preview that asks for the picture on the card. Chats fetch it from servers of their own,
-// which filters must not guide anywhere. A link with a password, or one that is hidden from some, has none to show.
-func (v *visit) answerCardPicture() flow {
+// answerIfCardPicture answers a preview that asks for the picture on the card. Chats fetch it from servers of their
+// own, which filters must not guide anywhere. A link with a password, or one that is hidden from some, has none to
+// show.
+func (v *visit) answerIfCardPicture() flow {
 	_, hidden := v.record.Refused()
 	if hidden || v.showsLock() || string(v.query) != cardQuery {
 		return proceed
@@ -65,6 +66,6 @@ func (v *visit) answerCardPicture() flow {
 	if err != nil {
 		return proceed
 	}
-	v.response.setBody(borrow(contentType), picture)
+	v.response.setBody(borrowString(contentType), picture)
 	return v.send(statusOK, cacheNever, outcomePreviewed)
 }

@@ -45,7 +45,7 @@ func (v *visit) forwardedClient() netip.Addr {
 		}
 		for line := header.Value; len(line) > 0; {
 			comma := bytes.LastIndexByte(line, ',')
-			address, valid := parseForwarded(borrow(bytes.TrimSpace(line[comma+1:])))
+			address, valid := parseForwarded(borrowString(bytes.TrimSpace(line[comma+1:])))
 			if !valid {
 				return nearest
 			}

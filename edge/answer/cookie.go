@@ -28,7 +28,7 @@ func (v *visit) appendCookieName(dst []byte, prefix string) []byte {
 // linkCookie returns one of the link's cookies; nil if the request does not have it.
 func (v *visit) linkCookie(prefix string) []byte {
 	v.buffers.cookie = v.appendCookieName(v.buffers.cookie[:0], prefix)
-	return v.headers.cookie(borrow(v.buffers.cookie))
+	return v.headers.cookie(borrowString(v.buffers.cookie))
 }
 
 // setLinkCookie sets one of the link's cookies, for the link's path only.
@@ -50,7 +50,7 @@ func (v *visit) setCookie(cookie, path []byte, seconds int) {
 		cookie = append(cookie, "; Secure"...)
 	}
 	v.buffers.cookie = cookie
-	v.response.add(fieldSetCookie, borrow(cookie))
+	v.response.add(fieldSetCookie, borrowString(cookie))
 }
 
 // cookiePath returns the path as the visitor sent it, up to the end of the slug: browsers compare it literally.

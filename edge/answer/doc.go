@@ -6,8 +6,14 @@
 // # Where a visit's status is chosen
 //
 // steps.go lists the steps of a visit in order. Each lets the visit proceed or answers it, and the first that answers
-// decides. Every status is set in status.go, which has one function for each kind of response and begins with a table
-// of which visit gets which status.
+// decides. status.go begins with a table of which visit gets which status, and has one function for each kind of
+// response. A page gets the status of its kind, from the table statuses in edge/page/page.go.
+//
+// # Words
+//
+// A live code is a link whose page shows the QR code of one of several chat groups. When it is closed, it may name a
+// successor, another live code. A preview is a short link with + after it, which shows the target without going there.
+// A visit is explained when `suodi link explain` asks what would happen to it: it is traced, and not a click.
 //
 // # Where else to look
 //

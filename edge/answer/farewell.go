@@ -26,8 +26,8 @@ func (v *visit) showSuccessor(code link.LiveCode) flow {
 	}
 	return v.show(page.Closed, outcomeExpired, &page.Data{
 		Lang:   v.language(),
-		Title:  borrow(title),
-		Reason: borrow(message),
+		Title:  borrowString(title),
+		Reason: borrowString(message),
 		Target: v.domain.baseURL + "/" + link.Slug(slug).Escaped(),
 	})
 }
@@ -44,7 +44,7 @@ func (v *visit) sayFarewell() flow {
 	result := v.farewell
 	if result == outcomeNone && v.isOver() {
 		_, message := code.Next()
-		data.Reason = borrow(message)
+		data.Reason = borrowString(message)
 		result = outcomeExpired
 	}
 	if v.domain.isHome(v.target) { // that stands for no destination
@@ -57,7 +57,7 @@ func (v *visit) sayFarewell() flow {
 	if v.farewell == outcomeNone && data.Reason == "" {
 		return proceed
 	}
-	data.Target = borrow(v.target)
+	data.Target = borrowString(v.target)
 	return v.show(page.Closed, result, &data)
 }
 

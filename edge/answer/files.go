@@ -61,7 +61,7 @@ func (s *fileSet) put(path string, f *file) {
 
 // at returns the file at a path of two or more bytes; nil if there is none.
 func (s *fileSet) at(path []byte) *file {
-	if s.pathBits&pathBit(borrow(path)) == 0 {
+	if s.pathBits&pathBit(borrowString(path)) == 0 {
 		return nil
 	}
 	return s.byPath[string(path)]

@@ -26,7 +26,7 @@ func (v *visit) isUnencrypted() bool {
 
 // proxySays reports whether X-Forwarded-Proto names a scheme.
 func (v *visit) proxySays(scheme string) bool {
-	said := borrow(v.headers.forwardedProto)
+	said := borrowString(v.headers.forwardedProto)
 	return said != "" && strings.EqualFold(said, scheme)
 }
 

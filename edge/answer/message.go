@@ -41,7 +41,7 @@ func (r *Request) header(name string) []byte {
 	}
 	for i := range r.Headers {
 		header := &r.Headers[i]
-		if len(header.Name) == len(name) && strings.EqualFold(borrow(header.Name), name) {
+		if len(header.Name) == len(name) && strings.EqualFold(borrowString(header.Name), name) {
 			return header.Value
 		}
 	}
@@ -60,11 +60,11 @@ func (r *Request) path() []byte {
 type Response struct {
 	Status int
 	// Fields are the headers in the order in which they are sent; only Set-Cookie occurs more than once. A door must
-	// replace line breaks in their values, as HTTP servers do, unless the response is Plain.
+	// replace line breaks in their values, as HTTP servers do, unless the response IsBareRedirect.
 	Fields []Field
 	Body   []byte
-	// Plain says that this is a redirect without a body whose values are known to be valid, as most are.
-	Plain bool
+	// IsBareRedirect lets a door send the response as it is: it has no body, and its values are known to be valid.
+	IsBareRedirect bool
 }
 
 // Field is a header of a response. Its name is in canonical form.
@@ -97,7 +97,7 @@ func (r *Response) reset() {
 	r.Status = statusOK
 	r.Fields = r.Fields[:0]
 	r.Body = r.Body[:0]
-	r.Plain = false
+	r.IsBareRedirect = false
 }
 
 // add adds a header with a copy of the value.
@@ -119,5 +119,5 @@ func (r *Response) setBody(contentType string, body []byte) {
 	r.Body = append(r.Body[:0], body...)
 }
 
-// borrow returns bytes as a string without copying them, for calls that do not retain it.
-func borrow(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// borrowString returns bytes as a string without copying them, for calls that do not retain it.
+func borrowString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

@@ -84,7 +84,7 @@ func (v *visit) answerAttempt(attempt *passwordAttempt) flow {
 func (v *visit) showPasswordForm(data *page.Data) flow {
 	if v.isUnencrypted() && strings.HasPrefix(v.domain.baseURL, "https://") && v.linkCookie(triedTLSCookie) == nil {
 		v.setLinkCookie(triedTLSCookie, []byte{'1'}, triedTLSSeconds)
-		return v.redirectToEncrypted()
+		return v.redirectPasswordFormToHTTPS()
 	}
 	data.Lang = v.language()
 	return v.show(page.Password, outcomePassword, data)

@@ -53,9 +53,9 @@ func (v *visit) countsForQuota() bool {
 	return !v.preview && !v.headers.prefetch && !v.isHead() && !v.slot.Visit.Bot
 }
 
-// takeNumber gives the visit its number if the link's routes need it, which also takes it from the quota. A visit that
-// does not count is treated like the next one that does.
-func (v *visit) takeNumber() flow {
+// takeVisitNumber gives the visit its number if the link's routes need it, which also takes it from the quota. A
+// visit that does not count is treated like the next one that does.
+func (v *visit) takeVisitNumber() flow {
 	if !v.routesByNumber() || v.showsLock() {
 		return proceed
 	}

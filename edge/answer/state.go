@@ -14,7 +14,8 @@ func (v *visit) checkState() flow {
 	case link.StatePaused:
 		return v.showPage(page.Paused, outcomePaused)
 	case link.StateBanned:
-		return v.show(page.Banned, outcomeBanned, &page.Data{Lang: v.language(), Reason: borrow(v.record.BanReason())})
+		reason := borrowString(v.record.BanReason())
+		return v.show(page.Banned, outcomeBanned, &page.Data{Lang: v.language(), Reason: reason})
 	default:
 		return v.answerEnded()
 	}
@@ -24,8 +25,9 @@ func (v *visit) checkState() flow {
 	if v.hasExpired() {
 		return v.answerEnded()
 	}
+	// The address of a card's picture is a preview with a query. Other previews proceed.
 	if v.preview {
-		return v.answerCardPicture()
+		return v.answerIfCardPicture()
 	}
 	return proceed
 }
@@ -39,7 +41,7 @@ func (v *visit) hasExpired() bool {
 func (v *visit) isOver() bool { return v.record.State() == link.StateArchived || v.hasExpired() }
 
 // answerEnded answers a visit to a link that is over or used up. Visits to a live code that has neither a successor
-// nor a fallback proceed to its destination.
+// nor a fallback proceed to its destination, or to the step that shows its farewell message.
 func (v *visit) answerEnded() flow {
 	code, isLiveCode := v.record.LiveCode()
 	if isLiveCode && v.showSuccessor(code) == stop {
@@ -63,6 +65,6 @@ func (v *visit) showCountdown(opens time.Time) flow {
 	readable = append(readable, v.domain.zoneName...)
 	readable = append(readable, ')')
 	return v.show(page.Countdown, outcomeCountdown, &page.Data{
-		Lang: v.language(), Opens: borrow(readable), Instant: borrow(instant), Left: opens.Sub(v.now()),
+		Lang: v.language(), Opens: borrowString(readable), Instant: borrowString(instant), Left: opens.Sub(v.now()),
 	})
 }

@@ -13,7 +13,7 @@ import (
 //	429  over a rate limit                                  showTooMany
 //	405  a method that the path does not support            refuseMethod
 //	400  a malformed host or path; 414: a target too long   showBadRequest
-//	503  the edge has no data, or cannot vouch for the link showUnavailable
+//	503  no data yet, a damaged record, or too much to do   showUnavailable
 //	301  HTTP for a domain with a certificate; 308 for POST redirectToHTTPS
 //	404  an unknown slug, or the bare domain                showNotFound, showPage
 //	302  the same, or an ended link, if there is a fallback redirectToFallback
@@ -21,12 +21,12 @@ import (
 //	403  refused by a filter or a block list                show
 //	200  guides, countdowns, password forms, live codes,    show
 //	     pages of links, previews, buttons that open apps
-//	302  a password form that must be encrypted first       redirectToEncrypted
+//	302  a password form that was asked for without HTTPS   redirectPasswordFormToHTTPS
 //	3xx  the link's own status; 303 after a password form   redirectToTarget
 //	500  a panic                                            answerPanic
 //
-// A page's status is that of its kind, in the table behind page.Status. Shops that report sales get theirs from
-// takeSale.
+// A page's status is that of its kind, in the table statuses of edge/page/page.go. A shop's own pages also send
+// requests to an edge, to report sales; sale.go answers those.
 
 // The statuses that are not those of pages. This package must not link net/http for them.
 const (
@@ -61,7 +61,7 @@ func (v *visit) redirect() flow {
 	if opensApp(v.target) {
 		return v.offerApp(outcomeAppOffered)
 	}
-	if !v.slowPath || !v.record.HasShown() {
+	if !v.slowPath || !v.record.HasCardOrDeepLinks() {
 		return v.redirectToTarget()
 	}
 	switch {
@@ -83,7 +83,7 @@ func (v *visit) redirectToTarget() flow {
 	if v.post && v.record.PasswordHash() != nil {
 		status = statusSeeOther
 	}
-	v.response.Plain = !v.slowPath && len(v.subpath) == 0
+	v.response.IsBareRedirect = !v.slowPath && len(v.subpath) == 0
 	return v.sendRedirect(status, v.target, outcomeRedirected)
 }
 
@@ -110,8 +110,8 @@ func (v *visit) redirectToHTTPS(host []byte) flow {
 	return v.sendRedirect(status, []byte(url), outcomeToHTTPS)
 }
 
-// redirectToEncrypted redirects a visitor who is about to type a password to the link's HTTPS address.
-func (v *visit) redirectToEncrypted() flow {
+// redirectPasswordFormToHTTPS redirects a visitor who is about to type a password to the link's HTTPS address.
+func (v *visit) redirectPasswordFormToHTTPS() flow {
 	status := statusFound
 	if v.post { // the password must not be submitted again
 		status = statusSeeOther
@@ -125,7 +125,7 @@ func (v *visit) sendRedirect(status int, url []byte, result outcome) flow {
 	if status == statusMovedPermanently || status == statusPermanentRedirect {
 		cache = cachePermanent
 	}
-	v.response.add(fieldLocation, borrow(url))
+	v.response.add(fieldLocation, borrowString(url))
 	return v.send(status, cache, result)
 }
 
@@ -208,7 +208,8 @@ func (a *Answerer) render(response *Response, kind page.Kind, data *page.Data) {
 // answerPanic replaces the response of a visit that panicked: by 503 if its link is damaged on disk, else by 500.
 func (v *visit) answerPanic(reason any) {
 	v.response.reset()
-	if v.config.Links.Fault(reason) {
+	isDamaged := v.config.Links.Fault(reason)
+	if isDamaged {
 		v.record = nil // reading it would fault again
 		v.showUnavailable(outcomeUnusable)
 		return

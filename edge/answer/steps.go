@@ -15,7 +15,7 @@ const (
 
 // step is a step of a visit.
 type step struct {
-	name string // in explanations
+	name string // as `suodi link explain` shows it
 	take func(*visit) flow
 	// slow steps are taken only if the link has more than a destination, or the visit asks for more than a redirect.
 	slow bool
@@ -23,23 +23,23 @@ type step struct {
 
 // steps are the steps of a visit in order. The first that stops it decides the answer.
 var steps = [...]step{
-	{name: "rate", take: (*visit).checkRate},                   // client.go: the rate limits
-	{name: "key", take: (*visit).readKey},                      // request.go: domain and slug; reserved paths
-	{name: "link", take: (*visit).lookUp},                      // lookup.go: the link's record
-	{name: "state", take: (*visit).checkState},                 // state.go: paused, banned, not open, expired
-	{name: "facts", take: (*visit).gatherFacts},                // facts.go: what filters and routes need
-	{name: "filters", take: (*visit).runFilters},               // filters.go: until one does not pass the visit
-	{name: "password", take: (*visit).askPassword, slow: true}, // password.go: the form, or what was typed
-	{name: "group", take: (*visit).showGroup, slow: true},      // group.go: a live code
-	{name: "page", take: (*visit).showLinkPage, slow: true},    // linkpage.go: a page of links
-	{name: "number", take: (*visit).takeNumber, slow: true},    // quota.go: if routes ask for it
-	{name: "target", take: (*visit).chooseTarget},              // target.go: the URL to redirect to
-	{name: "blocked", take: (*visit).checkTarget},              // blocked.go: block lists, and loops
-	{name: "app", take: (*visit).findDeepLink, slow: true},     // app.go: opens the target in an app
-	{name: "quota", take: (*visit).takeQuota, slow: true},      // quota.go: takes one visit
-	{name: "preview", take: (*visit).showPreview, slow: true},  // preview.go: only shows the target
-	{name: "farewell", take: (*visit).sayFarewell, slow: true}, // farewell.go: a live code that is closed
-	{name: "redirect", take: (*visit).redirect},                // status.go
+	{name: "rate", take: (*visit).checkRate},                     // client.go: the rate limits
+	{name: "key", take: (*visit).readKey},                        // request.go: domain and slug; reserved paths
+	{name: "link", take: (*visit).lookUp},                        // lookup.go: the link's record
+	{name: "state", take: (*visit).checkState},                   // state.go: paused, banned, not open, expired
+	{name: "facts", take: (*visit).gatherFacts},                  // facts.go: what filters and routes need
+	{name: "filters", take: (*visit).runFilters},                 // filters.go: until one does not pass the visit
+	{name: "password", take: (*visit).askPassword, slow: true},   // password.go: the form, or what was typed
+	{name: "group", take: (*visit).showGroup, slow: true},        // group.go: a live code
+	{name: "page", take: (*visit).showLinkPage, slow: true},      // linkpage.go: a page of links
+	{name: "number", take: (*visit).takeVisitNumber, slow: true}, // quota.go: for routes by visit number
+	{name: "target", take: (*visit).chooseTarget},                // target.go: the URL to redirect to
+	{name: "blocked", take: (*visit).checkTarget},                // blocked.go: block lists, and loops
+	{name: "app", take: (*visit).findDeepLink, slow: true},       // app.go: opens the target in an app
+	{name: "quota", take: (*visit).takeQuota, slow: true},        // quota.go: uses up one visit
+	{name: "preview", take: (*visit).showPreview, slow: true},    // preview.go: only shows the target
+	{name: "farewell", take: (*visit).sayFarewell, slow: true},   // farewell.go: a live code that is closed
+	{name: "redirect", take: (*visit).redirect},                  // status.go
 }
 
 // The steps are cut where the link is found: from then on it is known whether the slow ones are taken.
@@ -65,7 +65,7 @@ func (v *visit) takeStepsAfterLink() {
 	}
 	reachedFilters := v.slot.Visit.Facts != 0
 	if reachedFilters && v.trace == nil && !v.awaits() {
-		v.answerer.samples.take(v)
+		v.answerer.samples.take(v) // New versions of filters are tried on recent visits.
 	}
 }
 

@@ -51,20 +51,20 @@ func (v *visit) answerAsLinkSays() flow {
 		return stop
 	}
 	// The page's script leads everybody there but iPads.
-	return v.show(page.Refused, outcomeRefused, &page.Data{Lang: v.language(), IPad: true, Target: borrow(url)})
+	return v.show(page.Refused, outcomeRefused, &page.Data{Lang: v.language(), IPad: true, Target: borrowString(url)})
 }
 
 // showGuide tells the visitor how to open the link in a browser.
 func (v *visit) showGuide() flow {
-	data := page.Data{Lang: v.language(), ShortURL: borrow(v.shortURL(v.request.Target))}
+	data := page.Data{Lang: v.language(), ShortURL: borrowString(v.shortURL(v.request.Target))}
 	data.Reason = reasonIn(v.verdictCode().Text, data.Lang)
 	v.nameApp(&data)
-	if v.record.HasShown() && v.record.PasswordHash() == nil {
+	if v.record.HasCardOrDeepLinks() && v.record.PasswordHash() == nil {
 		deepLink := v.composeDeepLink()
 		if v.checkDeepLink(deepLink) == stop {
 			return stop
 		}
-		data.App = borrow(deepLink)
+		data.App = borrowString(deepLink)
 	}
 	return v.show(page.Guide, outcomeGuided, &data)
 }
@@ -132,5 +132,5 @@ func (v *visit) allowedPlatforms(language page.Lang) string {
 		}
 	}
 	v.buffers.reason = text
-	return borrow(text)
+	return borrowString(text)
 }

@@ -56,7 +56,7 @@ func PatchObject[Fields, Shown any](
 		if want == "" || want == "*" {
 			want = now.ETag
 		}
-		r.First = try * (UpdateTries + 1)
+		r.FirstCommand = try * (UpdateTries + 1)
 		out, err := put(merged, want)
 		refused, isRefused := errors.AsType[*state.RefusedError](err)
 		changedMeanwhile := isRefused && refused.Refusal == statepb.Refusal_REFUSAL_CHANGED

@@ -30,16 +30,15 @@ type Request struct {
 	WriteInput
 	// Digest identifies the request, apart from its idempotency key.
 	Digest [sha256.Size]byte
-	// raw is the digest that earlier releases made: of the body as it was sent.
-	raw [sha256.Size]byte
+	// legacyDigest is the digest that earlier releases made: of the body as it was sent.
+	legacyDigest [sha256.Size]byte
 	// Status is that of a successful response.
 	Status int
-	// First is the number of the first command that change proposes for the request: a patch may need
-	// several.
-	First int
-	// Catalog is the mark of the view that the change was checked against if that may be
-	// stale: the leader compares it with its own. Nil: the view was read for the request.
-	Catalog []byte
+	// FirstCommand is the number that Change gives its command. It is 0 but for a patch that is tried again.
+	FirstCommand int
+	// CheckedAgainst is the mark of this node's catalog, if the change was checked against that and not against the
+	// latest state. The leader compares it with its own.
+	CheckedAgainst []byte
 	// Aliases are those that the changed link would have, to name the one that is taken.
 	Aliases []string
 }
@@ -50,8 +49,8 @@ func NewRequest(in WriteInput, status int, parts ...string) *Request {
 	if in.Owner != "" {
 		parts = append(parts, "for "+in.Owner)
 	}
-	r := &Request{WriteInput: in, Status: status, raw: digestOf(parts)}
-	r.Digest = r.raw
+	r := &Request{WriteInput: in, Status: status, legacyDigest: digestOf(parts)}
+	r.Digest = r.legacyDigest
 	if in.IdempotencyKey != "" {
 		sorted := make([]string, len(parts))
 		for i, part := range parts {

@@ -21,13 +21,13 @@ import (
 // BuildFunc checks a request against the state as it is now, and returns the operations that it asks for.
 type BuildFunc = func() ([]*statepb.Operation, error)
 
-// ProposeFor proposes the operations that build returns, if any, as the request's n-th command. A
-// retried request gets the result of the first without calling build, because what was valid
-// then may be invalid by now.
+// ProposeFor proposes the operations that build returns, if any, for a request. A request may need several commands or
+// tries; each has a number n, which keeps their idempotency keys apart. A request that a client repeats gets the result
+// of the first without a call of build, because what was valid then may be invalid by now.
 func (s *Core) ProposeFor(ctx context.Context, r *Request, n int, build BuildFunc) (*statepb.Result, error) {
 	id := r.Idempotency(ctx, n)
-	if r.Catalog != nil {
-		return s.proposeOn(ctx, r, id, build)
+	if r.CheckedAgainst != nil {
+		return s.proposeOptimistically(ctx, r, id, build)
 	}
 	if cached, err := s.CachedResult(ctx, r, id); cached != nil || err != nil {
 		return cached, err
@@ -43,7 +43,7 @@ func (s *Core) ProposeFor(ctx context.Context, r *Request, n int, build BuildFun
 // between.
 const UpdateTries = 5
 
-// ProposeUpdate is propose for changing something that build reads first, and returns the first
+// ProposeUpdate is ProposeFor for changing something that build reads first, and returns the first
 // operation's outcome. It tries again when that has changed in between, unless the request wants a
 // certain revision.
 func (s *Core) ProposeUpdate(
@@ -61,17 +61,18 @@ func (s *Core) ProposeUpdate(
 	}
 }
 
-// proposeOn is propose for a request that was checked against this node's catalog without asking
-// the leader first. The idempotency cache is checked when the command is applied. It fails with
-// peer.ErrStaleCatalog, and proposes nothing, when the catalog may be stale.
-func (s *Core) proposeOn(
+// proposeOptimistically is ProposeFor for a request that was checked against this node's catalog, its cached copy of
+// domains, platforms, filters and block lists, without asking the leader first. The state looks up the idempotency key
+// when it applies the command. If the catalog may be stale, this proposes nothing and fails with peer.ErrStaleCatalog:
+// the handler then checks the request against the latest state, and proposes again without CheckedAgainst.
+func (s *Core) proposeOptimistically(
 	ctx context.Context, r *Request, id *statepb.Idempotency, build BuildFunc,
 ) (*statepb.Result, error) {
 	operations, err := build()
 	if err != nil {
 		return nil, peer.ErrStaleCatalog // it may be valid on the leader, or have been on the first attempt
 	}
-	result, err := s.Backend.ProposeOn(ctx, r.Catalog, r.command(ctx, id, operations))
+	result, err := s.Backend.ProposeOn(ctx, r.CheckedAgainst, r.command(ctx, id, operations))
 	if err == nil && result.GetOutcomes()[0].GetRefusal() == statepb.Refusal_REFUSAL_KEY_REUSED {
 		return s.CachedResult(ctx, r, id)
 	}
@@ -81,7 +82,8 @@ func (s *Core) proposeOn(
 func (r *Request) command(
 	ctx context.Context, id *statepb.Idempotency, operations []*statepb.Operation,
 ) *statepb.Command {
-	return &statepb.Command{Actor: Actor(ctx), Owner: r.Owner, Idempotency: id, Operations: operations}
+	declaration := r.Owner // It owns what the command creates: see WriteInput.
+	return &statepb.Command{Actor: Actor(ctx), Owner: declaration, Idempotency: id, Operations: operations}
 }
 
 // CachedResult returns the result of an earlier request with this idempotency key, also of one that came
@@ -95,27 +97,36 @@ func (s *Core) CachedResult(
 	err = s.Backend.ReadLatest(ctx, func(from raftstore.Reader) (err error) {
 		now := time.Now().UnixNano()
 		result, err = state.CachedResult(from, id, now)
-		if err == nil && result != nil && len(result.GetOutcomes()) == 0 {
-			result, err = state.CachedResult(from, &statepb.Idempotency{Key: id.GetKey(), Request: r.raw[:]}, now)
+		if err == nil && isOfAnotherRequest(result) {
+			// An earlier release may have stored the same request with another digest.
+			asBefore := &statepb.Idempotency{Key: id.GetKey(), Request: r.legacyDigest[:]}
+			result, err = state.CachedResult(from, asBefore, now)
 		}
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if result != nil && len(result.GetOutcomes()) == 0 {
+	if isOfAnotherRequest(result) {
 		return nil, &state.RefusedError{Refusal: statepb.Refusal_REFUSAL_KEY_REUSED}
 	}
 	if result != nil {
+		// The first attempt has made the change, so an error from here on must not say that nothing was changed.
 		CallerOf(ctx).noteChange()
 	}
 	return result, nil
 }
 
+// isOfAnotherRequest reports whether the state has found an idempotency key with another digest. It says so by a result
+// without outcomes.
+func isOfAnotherRequest(cached *statepb.Result) bool {
+	return cached != nil && len(cached.GetOutcomes()) == 0
+}
+
 // Change proposes one operation, and waits for edges if the request asks for it.
 func (s *Core) Change(ctx context.Context, r *Request, op *statepb.Operation) (*statepb.Outcome, ChangeResult, error) {
 	build := func() ([]*statepb.Operation, error) { return []*statepb.Operation{op}, nil }
-	result, err := s.ProposeFor(ctx, r, r.First, build)
+	result, err := s.ProposeFor(ctx, r, r.FirstCommand, build)
 	if err != nil {
 		return nil, ChangeResult{}, err
 	}
@@ -147,6 +158,7 @@ func (r *Request) FenceEarlierAttempt(key link.Key, err error) ([]*statepb.Opera
 	if p, ok := errors.AsType[*huma.ErrorModel](err); !ok || p.Status != http.StatusNotFound || r.IdempotencyKey == "" {
 		return nil, err
 	}
+	// No link has the revision zero, so this update is always refused.
 	return []*statepb.Operation{{Operation: &statepb.Operation_UpdateLink{UpdateLink: &statepb.UpdateLink{
 		Link: &statepb.Link{Domain: string(key.Domain), Slug: string(key.Slug)}, Expected: &feedpb.Revision{},
 	}}}}, nil

@@ -224,7 +224,7 @@ func (s *Service) proposePlatform(
 		return []*statepb.Operation{{Operation: &statepb.Operation_PutPlatform{PutPlatform: put}}}, nil
 	}
 	for try := 0; ; try++ {
-		result, err := s.ProposeFor(ctx, request, request.First+try, build)
+		result, err := s.ProposeFor(ctx, request, request.FirstCommand+try, build)
 		if err != nil {
 			return nil, err
 		}

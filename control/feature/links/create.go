@@ -124,12 +124,12 @@ func (s *Service) Create(
 ) (*catalog.Checker, *statepb.Outcome, error) {
 	if cached := s.Catalog.Last(); cached != nil {
 		checker := cached.NewChecker(endpoint.CallerOf(ctx).Grant())
-		request.Catalog = cached.Mark[:]
+		request.CheckedAgainst = cached.Mark[:]
 		outcome, err := s.createWith(ctx, request, checker, fields)
 		if !errors.Is(err, peer.ErrStaleCatalog) {
 			return checker, outcome, err
 		}
-		request.Catalog = nil
+		request.CheckedAgainst = nil
 	}
 	checker, err := s.LatestChecker(ctx)
 	if err != nil {

@@ -112,11 +112,11 @@ func validPackage[T string | []byte](name T) bool {
 	return dots > 0 && !first
 }
 
-// HasShown reports whether the link has deep links or a preview card.
-func (r Record) HasShown() bool { return r[offFlags]&flagShown != 0 }
+// HasCardOrDeepLinks reports whether the link has deep links or a preview card.
+func (r Record) HasCardOrDeepLinks() bool { return r[offFlags]&flagShown != 0 }
 
 func (r Record) shown(section byte) []byte {
-	if !r.HasShown() {
+	if !r.HasCardOrDeepLinks() {
 		return nil
 	}
 	return r.section(section)

@@ -68,7 +68,7 @@ func TestText(t *testing.T) {
 		Title: "春茶上新", From: "2026-03-15", To: "2026-03-21", Goal: &campaign.Goal{Of: "orders", Target: 1500, Reached: 1142, Expected: 1700, On: "2026-03-28"},
 		Days: make([]campaign.Day, 7), Now: campaign.Sum{People: 12480, Orders: 412, Values: []campaign.Value{{Currency: "CNY", Amount: 36250}}},
 		Before: campaign.Sum{People: 10576}, Links: []campaign.Place{{Title: "地铁站北口", Sum: campaign.Sum{Orders: 140}}, {Title: "福利群 3"}},
-		Steps: []campaign.Step{{Kind: "unseen", Title: "政务大厅", Kept: "poster"}},
+		Steps: []campaign.Step{{Kind: "unseen", Title: "政务大厅", LinkKind: "poster"}},
 	}
 	for chinese, want := range map[bool]string{
 		true: `【春茶上新】3月15日至21日

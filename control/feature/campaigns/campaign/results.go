@@ -78,8 +78,8 @@ type Place struct {
 	Kind   string `json:"kind" enum:"link,poster,group" doc:"poster: utm_medium or a tag says that it is printed. group: it is a live code."`
 	State  string `json:"state" enum:"live,soon,paused,ended,broken"`
 
-	Opens    *time.Time `json:"opens,omitempty" doc:"When the link opens; absent unless state is soon."`
-	Unlinked bool       `json:"unlinked,omitempty" doc:"Its destination does not get the click's id, so no orders can be credited to it: see click_parameter."`
+	Opens        *time.Time `json:"opens,omitempty" doc:"When the link opens; absent unless state is soon."`
+	LacksClickID bool       `json:"unlinked,omitempty" doc:"Its destination does not get the click's id, so no orders can be credited to it: see click_parameter."`
 	Sum
 	Days    []uint64 `json:"days" doc:"People's clicks on each day, for at most 100 links. Only the last 62 days are kept, so the list ends with the period, but may begin later."`
 	Minutes *int     `json:"minutes_to_order,omitempty" doc:"Half of its orders came within this many minutes of the click."`
@@ -118,7 +118,7 @@ type Step struct {
 	Domain   string `json:"domain"`
 	Slug     string `json:"slug,omitempty"`
 	Title    string `json:"title,omitempty" doc:"Title of the link."`
-	Kept     string `json:"place,omitempty" doc:"Kind of the link, as in links."`
+	LinkKind string `json:"place,omitempty" doc:"Kind of the link, as in links."`
 	Platform string `json:"platform,omitempty" doc:"Id of the app's platform."`
 	English  string `json:"-"` // name of the app
 	Chinese  string `json:"-"`
@@ -168,7 +168,7 @@ func (r *Results) Share() {
 		if r.Title == p.Slug {
 			r.Title = ""
 		}
-		p.Domain, p.Slug, p.Bots, p.Unlinked = "", "", 0, false
+		p.Domain, p.Slug, p.Bots, p.LacksClickID = "", "", 0, false
 	}
 }
 

@@ -264,7 +264,7 @@ func (w words) step(s Step) string {
 			w.day(s.Since),
 		)
 	case "unseen":
-		switch poster := s.Kept == "poster"; {
+		switch poster := s.LinkKind == "poster"; {
 		case poster && s.Since != "":
 			return w.say("去看看“%s”的海报还在不在，%s之后就没人扫了。", "Is the poster “%s” still up? Nobody has scanned it since %s.", s.Title, w.day(s.Since))
 		case poster:

@@ -38,7 +38,7 @@ const (
 	stateBroken = "broken"
 )
 
-// place is a link in the results.
+// place is a link in the results, which show each link as a place where people were reached: a poster, a chat, a mail.
 type place struct {
 	campaign.Place
 	earnings earnings
@@ -94,7 +94,7 @@ func newPlace(key link.Key, l *link.Link, now time.Time) (*place, error) {
 	p.Title = cmp.Or(l.Title, string(l.Slug))
 	p.Kind = kindOf(l)
 	p.State = stateOf(l, now)
-	p.Unlinked = l.ClickParameter == "" && l.Live == nil
+	p.LacksClickID = l.ClickParameter == "" && l.Live == nil
 	if p.State == stateSoon {
 		p.Opens = l.NotBefore
 	}
@@ -138,12 +138,13 @@ func (e *evaluation) listLinks(ctx context.Context) error {
 	if err := e.listClicked(ctx); err != nil {
 		return err
 	}
+	// Links that the question names are listed even without clicks.
 	for _, key := range e.asked.Named {
 		if _, err := e.addPlace(key); err != nil {
 			return err
 		}
 	}
-	if e.asked.Query == nil {
+	if e.asked.Query == nil { // The question is about the named links alone.
 		return nil
 	}
 	expected, err := e.expectedLinks()
@@ -154,6 +155,8 @@ func (e *evaluation) listLinks(ctx context.Context) error {
 }
 
 func (e *evaluation) listClicked(ctx context.Context) error {
+	// TopLinks ranks whole links, and returns nil for a question that it cannot answer. Then the clicks themselves
+	// are grouped by their slugs.
 	top, links, err := e.asked.TopLinks(ctx, e.reader, maxPlaces)
 	if err == nil && top == nil {
 		top, err = e.asked.Most(ctx, e.reader, clicks.Slug, maxPlaces)
@@ -202,8 +205,8 @@ func (e *evaluation) expectedLinks() ([]*link.Link, error) {
 	return append(liveCodes, found...), err
 }
 
-// listOtherLinks completes the results of all links, unless there are too many. It comes after the steps, because
-// nothing has to be done about these links.
+// listOtherLinks completes the results of all links, unless there are too many. It comes after the advice on what to
+// do next, because nothing has to be done about these links.
 func (e *evaluation) listOtherLinks(context.Context) error {
 	if e.saved != nil || e.asked.Query == nil || e.asked.HasTagOrSpace() || e.asked.Filter.Selects() {
 		return nil
@@ -230,7 +233,7 @@ func (e *evaluation) findDeadLinks(context.Context) error {
 	return err
 }
 
-// markBroken marks the live places whose destinations no longer work, and returns a step for each.
+// markBroken marks the live places whose destinations no longer work, and returns the advice for each.
 func (e *evaluation) markBroken() ([]campaign.Step, error) {
 	var places []*place
 	var links []*link.Link
@@ -248,7 +251,7 @@ func (e *evaluation) markBroken() ([]campaign.Step, error) {
 		p := places[i]
 		p.State = stateBroken
 		step := p.step(stepDead)
-		step.Kept = p.Kind
+		step.LinkKind = p.Kind
 		step.Since = time.Unix(0, health.GetSince()).In(e.asked.Zone).Format(time.DateOnly)
 		steps = append(steps, step)
 	})

@@ -190,7 +190,7 @@ func (e *evaluation) unseenSteps(context.Context) ([]campaign.Step, error) {
 			continue
 		}
 		step := p.step(stepUnseen)
-		step.Kept = p.Kind
+		step.LinkKind = p.Kind
 		if lastSeen > 0 {
 			step.Since = lastSeen.String()
 		}

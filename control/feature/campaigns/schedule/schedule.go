@@ -31,14 +31,16 @@ type Announcement struct {
 	Day   int64
 	// Event is state.EventReport, state.EventOffCourse or state.EventSilent.
 	Event string
-	// Domain is empty for a campaign on several domains, which only those are told about who see all.
+	// Domain is empty for a campaign on several domains. Only recipients who see all domains are told about that.
 	Domain link.Domain
-	// Campaign is the one whose results for Filter are announced; nil: this is the alarm for a domain's silent apps.
+	// Campaign is the one whose results for Filter are announced. It is nil for state.EventSilent, the alarm that
+	// visits from an app such as WeChat have stopped coming to a domain.
 	Campaign *state.Campaign
 	Filter   question.Filter
 }
 
-// ReportNow returns the report that somebody has asked for. It counts seconds as days, so that each request sends it.
+// ReportNow returns the report that somebody has asked for. Its Day is the present second, so that it is sent even
+// if another has been on the same day.
 func ReportNow(c *state.Campaign, now time.Time) Announcement {
 	report := aboutCampaign(c, "now", state.EventReport)
 	report.Day = now.Unix()
@@ -47,12 +49,13 @@ func ReportNow(c *state.Campaign, now time.Time) Announcement {
 
 // aboutCampaign returns an announcement of a whole campaign's results, without its day.
 func aboutCampaign(c *state.Campaign, subject, event string) Announcement {
+	itsLinks := question.Filter{Saved: c.GetName()} // A campaign is a saved choice of links.
 	return Announcement{
 		About:    subject + " " + c.GetName(),
 		Event:    event,
 		Domain:   link.Domain(c.OnDomain()),
 		Campaign: c,
-		Filter:   question.Filter{Saved: c.GetName()},
+		Filter:   itsLinks,
 	}
 }
 
@@ -119,7 +122,8 @@ func ForCampaign(c *state.Campaign, local time.Time) []Announcement {
 	}
 }
 
-// reportingCampaigns returns the campaigns whose reports and alarms are not paused.
+// reportingCampaigns returns the campaigns whose mandates hold: their authors may still see their results. The reports
+// and alarms of the others are paused.
 func reportingCampaigns(r raftstore.Reader, now time.Time) ([]*state.Campaign, error) {
 	all, err := state.Campaigns(r, "", 0, func(*state.Campaign) bool { return true })
 	if err != nil {

@@ -28,7 +28,8 @@ type Active struct {
 	outsideChain bool
 }
 
-func (a *Active) platform(number uint8) string { return a.platforms[number] }
+// platformID returns the id of the platform that visits have as a number.
+func (a *Active) platformID(number uint8) string { return a.platforms[number] }
 
 // Active returns the version of a filter that is in force.
 func (s *Stage) Active(ctx context.Context, name string) (*Active, error) {

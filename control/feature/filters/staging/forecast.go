@@ -79,6 +79,7 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 	if err != nil {
 		return nil, err
 	}
+	// Both versions may look things up in named lists, which a recorded visit does not bring along.
 	lists, err := s.Lists(ctx, slices.Concat(active.manifest.Asked(), candidate.Asks()))
 	if err != nil {
 		return nil, err
@@ -90,12 +91,15 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 	if err != nil {
 		return nil, err
 	}
-	forecast := rollout.Compare(visits, before, after, candidate.needs&^abi.FactLink, active.platform)
+	// The forecast names the facts that the candidate reads and that edges did not record for any visit, as far as
+	// they are about the visitor.
+	ofVisitor := candidate.needs &^ abi.FactLink
+	forecast := rollout.Compare(visits, before, after, ofVisitor, active.platformID)
 	if len(visits) > 0 {
 		forecast.MissingFacts = withUnrecorded(forecast.MissingFacts, candidate.Asks())
 	}
 	if candidate.Rules != nil {
-		forecast.Rules, err = candidate.Rules.Matched(ctx, s.Runner, visits, before, after, active.platform)
+		forecast.Rules, err = candidate.Rules.Matched(ctx, s.Runner, visits, before, after, active.platformID)
 		if err != nil {
 			return nil, err
 		}
@@ -141,7 +145,7 @@ func (s *Stage) sample(ctx context.Context) ([]abi.Visit, error) {
 	var visits []abi.Visit
 	var lastErr error
 	answered := false
-	for _, edge := range slices.CompactFunc(s.answeringEdges(), isSameEdge) {
+	for _, edge := range distinct(s.answeringEdges()) {
 		more, err := s.sampleOf(ctx, edge.ID, forecastVisits-len(visits))
 		if err != nil {
 			lastErr = err
@@ -154,7 +158,8 @@ func (s *Stage) sample(ctx context.Context) ([]abi.Visit, error) {
 		}
 	}
 	// An idle edge does not make up for a busy one that fails.
-	if answered && (lastErr == nil || len(visits) >= rollout.LeastPeople) {
+	areEnoughToJudge := len(visits) >= rollout.LeastPeople
+	if answered && (lastErr == nil || areEnoughToJudge) {
 		return visits, nil
 	}
 	if errors.Is(lastErr, context.DeadlineExceeded) {
@@ -163,10 +168,13 @@ func (s *Stage) sample(ctx context.Context) ([]abi.Visit, error) {
 	return nil, cmp.Or(lastErr, feed.ErrNoEdge)
 }
 
-func isSameEdge(a, b feed.Edge) bool { return a.ID == b.ID }
+// distinct returns each of some edges once. The list has one for each connection, and an edge may have two.
+func distinct(edges []feed.Edge) []feed.Edge {
+	return slices.CompactFunc(edges, func(a, b feed.Edge) bool { return a.ID == b.ID })
+}
 
 func (s *Stage) sampleOf(ctx context.Context, edge string, count int) ([]abi.Visit, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, edgeTimeout)
 	defer cancel()
 	question := &feedpb.Ask{Ask: &feedpb.Ask_Sample{Sample: &feedpb.SampleVisits{Count: uint32(count)}}}
 	answer, err := s.Backend.Ask(ctx, edge, question)
@@ -179,7 +187,7 @@ func (s *Stage) sampleOf(ctx context.Context, edge string, count int) ([]abi.Vis
 // talliesOf returns what the edges have counted for a version of a filter.
 func (s *Stage) talliesOf(name string, version uint32) []*feedpb.FilterTally {
 	var tallies []*feedpb.FilterTally
-	for _, edge := range slices.CompactFunc(s.Backend.Edges(), isSameEdge) {
+	for _, edge := range distinct(s.Backend.Edges()) {
 		for _, tally := range edge.Tallies {
 			if tally.GetName() == name && tally.GetVersion() == version {
 				tallies = append(tallies, tally)
@@ -189,15 +197,15 @@ func (s *Stage) talliesOf(name string, version uint32) []*feedpb.FilterTally {
 	return tallies
 }
 
-// addCounts adds what edges have counted for the rules of the active version that log or have a limit to the new rules
-// with the same titles.
+// addCounts copies what edges have counted from each rule of the active version to the new rule of the same name. Only
+// rules that log or have a limit are counted: the manifest lists a counter for each, and a tally has their values.
 func addCounts(matches []rollout.RuleMatch, active abi.Manifest, tallies []*feedpb.FilterTally) {
 	for i, counter := range active.Counts {
 		if counter.Rule <= 0 || counter.Rule > len(active.Rules) {
 			continue
 		}
-		title := active.Rules[counter.Rule-1]
-		at := slices.IndexFunc(matches, func(match rollout.RuleMatch) bool { return match.Name == title })
+		name := active.Rules[counter.Rule-1]
+		at := slices.IndexFunc(matches, func(match rollout.RuleMatch) bool { return match.Name == name })
 		if at < 0 {
 			continue
 		}
@@ -209,6 +217,7 @@ func addCounts(matches []rollout.RuleMatch, active abi.Manifest, tallies []*feed
 				match.Beyond += noted[2*i+1]
 			}
 		}
+		// A rule that edges have seen match does not "never match".
 		match.Never = match.Never && match.Total == 0
 	}
 }

@@ -68,7 +68,7 @@ func (s *Stage) tryKnown(ctx context.Context, candidate *Candidate, forecast *ro
 	runActive := func(visits []abi.Visit) ([]rollout.Decision, error) {
 		return s.Runner.Run(ctx, active.module, active.Params, visits)
 	}
-	return candidate.Rules.TryKnown(ctx, s.Runner, forecast, runActive, active.platform)
+	return candidate.Rules.TryKnown(ctx, s.Runner, forecast, runActive, active.platformID)
 }
 
 // haltReason returns why a candidate's module was halted as a canary of its filter. That is empty if it was not, or has

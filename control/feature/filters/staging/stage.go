@@ -28,8 +28,8 @@ type Backend interface {
 	Ask(ctx context.Context, edge string, ask *feedpb.Ask) (*feedpb.Answer, error)
 }
 
-// askTimeout is how long an edge may take to answer a question.
-const askTimeout = time.Second
+// edgeTimeout is how long an edge may take to answer a question.
+const edgeTimeout = time.Second
 
 // Stage checks versions of filters against the state and the connected edges.
 type Stage struct {

@@ -40,15 +40,16 @@ type ReplacementError struct {
 
 func (e *ReplacementError) Error() string { return e.Reason }
 
-// Replace gives a group of a live code, which must exist, its new code. That reopens a live code that has closed
-// itself.
+// Replace gives a group its new QR code, which Inspect has accepted before. The link must have a group with that id. If
+// the link has closed itself when its last group was given up, it opens again.
 func Replace(r raftstore.Reader, l *link.Link, slotID uint32, replacement Replacement, now time.Time) error {
-	_, left, err := state.SlotShown(r, l, l.Live.FindSlot(slotID), 0, now)
+	const anyDay = 0 // The day matters only for a group with a daily limit, which is never full for good.
+	_, placesLeft, err := state.SlotShown(r, l, l.Live.FindSlot(slotID), anyDay, now)
 	if err != nil {
 		return err
 	}
 	return livecode.Change(r, l, now, func(live *link.Live) error {
-		if err := replacement.recount(live.FindSlot(slotID), uint32(left), now); err != nil {
+		if err := replacement.recount(live.FindSlot(slotID), uint32(placesLeft), now); err != nil {
 			return err
 		}
 		codes, err := withEnds(replacement.Codes, now)
@@ -65,8 +66,10 @@ func (p Replacement) recount(slot *link.Slot, left uint32, now time.Time) error 
 	counted := now.UTC().Truncate(time.Second)
 	switch {
 	case p.Another:
+		// Another group takes the slot from now on, and its members are counted anew.
 		slot.Since, slot.Counted = &counted, &counted
 		slot.Members = 0
+		// What was done when the former group went quiet, and when, says nothing about this one.
 		slot.Care, slot.Cared = "", nil
 	case p.Members == nil && state.HasFewPlaces(slot, left):
 		return &ReplacementError{
@@ -111,8 +114,8 @@ func withEnds(codes []Code, now time.Time) ([]Code, error) {
 	return codes, nil
 }
 
-// distribute gives the first code to a group. The others go to the groups of its topic that wait for one behind it,
-// and then to new groups that are modelled on it.
+// distribute gives the first code to a group. The others go to the groups behind it that wait for one and have its
+// topic, the branch or subject that visitors choose, and then to new groups that are modelled on it.
 func distribute(live *link.Live, slotID uint32, codes []Code) {
 	at := slices.IndexFunc(live.Slots, func(slot link.Slot) bool { return slot.ID == slotID })
 	live.Slots[at].URL, live.Slots[at].Ends = codes[0].URL, codes[0].Ends

@@ -39,8 +39,8 @@ func commissionFor(value int64, terms *statepb.PartnerTerms) int64 {
 // Calculator turns a partner's orders into the lines of a statement.
 type Calculator struct {
 	Partner *statepb.Partner
-	// OwnNumbers are the partner's numbers as a customer.
-	OwnNumbers []uint32
+	// CustomerNumbers are the partner's numbers as a customer.
+	CustomerNumbers []uint32
 	// Usual is the usual value of all the partner's orders.
 	Usual Money
 }
@@ -123,7 +123,7 @@ func (c *Calculator) oddity(order Order) string {
 		return reasonLarge
 	case order.GetAt()-order.GetClicked() < minSecondsToOrder:
 		return reasonQuick
-	case slices.Contains(c.OwnNumbers, order.GetBuyer()):
+	case slices.Contains(c.CustomerNumbers, order.GetBuyer()):
 		return reasonOwn
 	}
 	return ""

@@ -66,8 +66,8 @@ func TestLines(t *testing.T) {
 			{Since: ago(60), Share: 1000, Window: 30, Hold: 14},
 			{Since: ago(20), Share: 500, Window: 30, Hold: 14},
 		}},
-		OwnNumbers: []uint32{5, 7},
-		Usual:      commission.HistogramOf(orders).Usual(),
+		CustomerNumbers: []uint32{5, 7},
+		Usual:           commission.HistogramOf(orders).Usual(),
 	}
 	expect := func(order commission.Order, want string) {
 		t.Helper()

@@ -2,7 +2,8 @@
 //
 // A commission is held until nobody is expected to send the goods back any more, can then be paid, and is never changed
 // after that: a refund is a line of its own, with a negative amount. One that looks odd is held until a person has
-// decided. There is one level, and nothing is paid for clicks or shares, for which platforms ban whole domains.
+// decided. Partners earn nothing from partners whom they recruit, nor for clicks or for sharing a link: platforms ban
+// whole domains for that.
 //
 // The commission for one order is calculated in commission.go. A Ledger adds up a partner's commissions by month, and
 // an Account says what a payment or a verdict changes. Amounts are in thousandths of their currency.

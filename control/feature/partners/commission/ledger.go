@@ -16,11 +16,12 @@ import (
 	"suodi/raftstore"
 )
 
-// unmarkedAge is how long the sums of a period are used if the state does not mark its changes.
+// The state has a mark for each period of a partner's orders, which is a different one after every change. A period in
+// which some orders have expired has none, so nothing tells when it changes: its sums are used for unmarkedAge.
 const unmarkedAge = time.Hour
 
-// Ledger is what one partner is owed. It keeps sums for periods of state.CommissionDays: once a commission changes, or
-// can be paid, only the orders of its period are read again.
+// Ledger is what one partner is owed. It keeps sums for periods of state.CommissionPeriodDays: once a commission
+// changes, or can be paid, only the orders of its period are read again.
 type Ledger struct {
 	calculator Calculator
 	zone       *time.Location
@@ -30,7 +31,7 @@ type Ledger struct {
 
 // period has the sums for the orders of some days.
 type period struct {
-	mark      string    // of the last change, from state.CommissionsAt
+	mark      string    // as it was when the orders were read
 	expires   time.Time // when a held commission can be paid, so that the sums are out of date
 	histogram Histogram
 	months    monthSums // Refunds may be in later months than the orders.
@@ -43,15 +44,15 @@ type ordersByPeriod map[clicks.Day][]Order
 func (l *Ledger) Zone() *time.Location { return l.zone }
 
 // isFor reports whether the ledger was calculated for a partner as they are.
-func (l *Ledger) isFor(partner *statepb.Partner, ownNumbers []uint32, zone *time.Location) bool {
+func (l *Ledger) isFor(partner *statepb.Partner, customerNumbers []uint32, zone *time.Location) bool {
 	return proto.Equal(l.calculator.Partner, partner) &&
-		slices.Equal(l.calculator.OwnNumbers, ownNumbers) &&
+		slices.Equal(l.calculator.CustomerNumbers, customerNumbers) &&
 		l.zone.String() == zone.String()
 }
 
 // update brings the ledger up to date. After an error it is of no use.
 func (l *Ledger) update(r raftstore.Reader, now time.Time) error {
-	marks, err := state.CommissionsAt(r, l.calculator.Partner.GetName())
+	marks, err := state.CommissionChangeMarks(r, l.calculator.Partner.GetName())
 	if err != nil {
 		return err
 	}
@@ -68,7 +69,7 @@ func (l *Ledger) update(r raftstore.Reader, now time.Time) error {
 	if len(changed) == 0 {
 		return nil
 	}
-	// The usual value decides which orders look odd, in all periods.
+	// The median value of orders decides which orders look odd, in all periods.
 	if !maps.Equal(l.usualWith(changed), l.calculator.Usual) {
 		return l.readAll(r, marks, now)
 	}
@@ -97,7 +98,7 @@ func (l *Ledger) readAll(r raftstore.Reader, marks map[clicks.Day]string, now ti
 	orders := ordersByPeriod{}
 	add := func(key []byte, stored *statepb.Commission) {
 		day := clicks.Day(binary.BigEndian.Uint16(key))
-		first := day - day%state.CommissionDays
+		first := day - day%state.CommissionPeriodDays
 		orders[first] = append(orders[first], Order{Key: key, Commission: stored})
 	}
 	if err := state.EachCommission(r, l.calculator.Partner.GetName(), 0, math.MaxUint16, add); err != nil {
@@ -114,11 +115,11 @@ func (l *Ledger) appendPeriod(orders []Order, r raftstore.Reader, first clicks.D
 	add := func(key []byte, stored *statepb.Commission) {
 		orders = append(orders, Order{Key: key, Commission: stored})
 	}
-	err := state.EachCommission(r, l.calculator.Partner.GetName(), first, first+state.CommissionDays-1, add)
+	err := state.EachCommission(r, l.calculator.Partner.GetName(), first, first+state.CommissionPeriodDays-1, add)
 	return orders, err
 }
 
-// usualWith returns what the usual value of an order is once some periods have been replaced.
+// usualWith returns the usual value of an order, which is the median, once some periods have been replaced.
 func (l *Ledger) usualWith(changed ordersByPeriod) Money {
 	all := Histogram{}
 	for first, period := range l.periods {

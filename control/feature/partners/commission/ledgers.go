@@ -51,15 +51,16 @@ func (l *Ledgers) Use(r raftstore.Reader, partner *state.Partner, use func(*Ledg
 		return err
 	}
 	zone := view.TimeZones()(link.Domain(partner.GetDomain()))
-	ownNumbers, err := state.CustomerNumbers(r, partner.GetDomain(), partner.GetCustomer())
+	customerNumbers, err := state.CustomerNumbers(r, partner.GetDomain(), partner.GetCustomer())
 	if err != nil {
 		return err
 	}
 	locked := l.of(partner.GetName())
 	locked.mu.Lock()
 	defer locked.mu.Unlock()
-	if locked.ledger == nil || !locked.ledger.isFor(partner.Partner, ownNumbers, zone) {
-		locked.ledger = &Ledger{calculator: Calculator{Partner: partner.Partner, OwnNumbers: ownNumbers}, zone: zone}
+	if locked.ledger == nil || !locked.ledger.isFor(partner.Partner, customerNumbers, zone) {
+		calculator := Calculator{Partner: partner.Partner, CustomerNumbers: customerNumbers}
+		locked.ledger = &Ledger{calculator: calculator, zone: zone}
 	}
 	if err := locked.ledger.update(r, l.now()); err != nil {
 		locked.ledger = nil

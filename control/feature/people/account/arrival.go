@@ -17,7 +17,8 @@ import (
 	"suodi/raftstore"
 )
 
-// Arrival is a person whom a provider has just signed in.
+// Arrival is a person whom a provider has just signed in. A provider either has an issuer of OpenID Connect, or is a
+// reverse proxy in front of the console that names the person in a header.
 type Arrival struct {
 	Provider *state.Provider
 	Person   *signin.Person
@@ -110,12 +111,14 @@ func (a Arrival) find(r raftstore.Reader) (*state.User, error) {
 // applicant returns what is kept of a person whose account is not known here.
 func (a Arrival) applicant() *statepb.Applicant {
 	address, _ := people.Address(a.Person.Address) // Without a valid one, they have none.
+	// An owner may trust a provider that does not say whether addresses are verified.
+	trustsAddresses := a.Provider.GetTrusted()
 	return &statepb.Applicant{
 		Provider:         a.Provider.GetName(),
 		Account:          a.identity(),
 		Person:           nameFrom(a.Person.Name, a.Person.Address),
 		Address:          address,
-		AddressConfirmed: address != "" && a.Person.OwnsAddressAt(a.Provider.GetIssuer(), a.Provider.GetTrusted()),
+		AddressConfirmed: address != "" && a.Person.OwnsAddressAt(a.Provider.GetIssuer(), trustsAddresses),
 	}
 }
 
@@ -128,7 +131,7 @@ func (a Arrival) checkSameAddress(r raftstore.Reader, user *state.User, applican
 		return refuse(Forbidden,
 			"there is already an account with the address "+applicant.GetAddress()+" here, and "+title+" does not confirm that it is yours; confirm it there, or sign in as before")
 	}
-	if err := checkConfirmed(r, user, a.At, Forbidden); err != nil {
+	if err := checkOwnsAddressHere(r, user, a.At, Forbidden); err != nil {
 		return err
 	}
 	if issuer != "" && slices.ContainsFunc(user.GetIdentities(), sameProvider(applicant.GetAccount())) {
@@ -136,6 +139,7 @@ func (a Arrival) checkSameAddress(r raftstore.Reader, user *state.User, applican
 		return &ApprovalError{Applicant: applicant, Answer: refuse(Forbidden,
 			"the user with your address signs in with another account at "+title+"; use that one, or ask an owner to approve this one")}
 	}
+	// An account at Google, say, may have an address of another company, which has given that to somebody else since.
 	if a.Person.MayHaveLostAddress(issuer) {
 		applicant.User = user.GetId()
 		return &ApprovalError{Applicant: applicant, Answer: refuse(Forbidden,
@@ -175,7 +179,7 @@ func Approved(r raftstore.Reader, applicant *state.Applicant) (*state.User, erro
 		return user, err
 	}
 	if applicant.GetUser() != "" {
-		return state.GetUser(r, applicant.GetUser()) // Users are never deleted.
+		return state.GetUser(r, applicant.GetUser()) // A user who is removed keeps their record.
 	}
 	provider, err := state.GetProvider(r, applicant.GetProvider())
 	if err != nil {

@@ -27,11 +27,11 @@ func Find(r raftstore.Reader, text string, now time.Time) (*state.User, error) {
 	if err != nil || user == nil || !strings.Contains(text, "@") {
 		return user, err
 	}
-	return user, checkConfirmed(r, user, now, Conflict)
+	return user, checkOwnsAddressHere(r, user, now, Conflict)
 }
 
-// checkConfirmed refuses to take a user for the person whom their address belongs to, unless that is certain.
-func checkConfirmed(r raftstore.Reader, user *state.User, now time.Time, kind Kind) error {
+// checkOwnsAddressHere refuses to take a user for the person whom their address belongs to, unless that is certain now.
+func checkOwnsAddressHere(r raftstore.Reader, user *state.User, now time.Time, kind Kind) error {
 	isCertain, err := state.IsAddressOf(r, user.User, now.UnixNano())
 	if err != nil || isCertain {
 		return err
