@@ -68,54 +68,55 @@ linters:
       - path: _test\.go
         linters: [errorlint]
       # Width, nesting and complexity hold in the packages that were written or rewritten with them in mind.
+      # Elsewhere .ci/lint-new.yml holds them for new lines.
       - linters: [lll, gocognit, nestif]
         path-except: "^(\
+          control/api|\
           control/api/endpoint|\
+          control/feature/campaigns|\
           control/feature/campaigns/evaluator|\
           control/feature/campaigns/schedule|\
-          control/feature/campaigns|\
+          control/feature/customers|\
           control/feature/customers/orderfile|\
           control/feature/customers/orders|\
-          control/feature/customers|\
-          control/feature/kits/kituse|\
-          control/feature/kits|\
-          control/feature/partners/commission|\
-          control/feature/partners|\
-          control/feature/stats/question|\
-          control/feature/stats|\
+          control/feature/domains|\
+          control/feature/domains/certstatus|\
+          control/feature/domains/domainfile|\
           control/feature/filters|\
           control/feature/filters/namedlist|\
           control/feature/filters/staging|\
           control/feature/fleet|\
-          control/feature/people|\
-          control/feature/people/account|\
-          control/feature/webhooks|\
-          control/feature/webhooks/eventlog|\
           control/feature/groups|\
           control/feature/groups/care|\
           control/feature/groups/groupcode|\
           control/feature/groups/livecode|\
           control/feature/groups/posting|\
+          control/feature/kits|\
+          control/feature/kits/kituse|\
           control/feature/links|\
           control/feature/links/guest|\
           control/feature/links/linkhistory|\
           control/feature/links/listing|\
           control/feature/links/newlink|\
-          control/feature/domains|\
-          control/feature/domains/certstatus|\
-          control/feature/domains/domainfile|\
+          control/feature/partners|\
+          control/feature/partners/commission|\
+          control/feature/people|\
+          control/feature/people/account|\
+          control/feature/stats|\
+          control/feature/stats/question|\
           control/feature/transfer|\
           control/feature/transfer/oldservice|\
+          control/feature/webhooks|\
+          control/feature/webhooks/eventlog|\
           control/lib/repeat|\
+          control/manual|\
           control/protocol/feed/explain|\
           edge/answer|\
           edge/click|\
           edge/lease|\
           edge/lease/leasetest|\
           edge/rate|\
-          edge/replica|\
-          control/manual|\
-          control/api\
+          edge/replica\
           )/[^/]*$"
       # The API's tests are older than that.
       - linters: [lll, gocognit, nestif]

@@ -8,6 +8,7 @@ export PATH := $(CURDIR)/.tools/go/bin:$(CURDIR)/.tools/helm/bin:$(PATH)
 .PHONY: help deps build install package release try-install run test test-all test-unit test-cluster test-budget test-browser screenshots guests generate lint check bench chaos pgo fuzz compare clean
 
 TOOL := go tool -modfile=$(CURDIR)/.tools/go.mod
+LINT = CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false" $(TOOL) golangci-lint run
 FUZZTIME ?= 30s
 BENCHTIME ?= 1s
 CHAOS ?= 1m
@@ -82,7 +83,8 @@ generate: deps ## regenerate the generated files
 	go generate ./...
 
 lint: deps ## run the linters
-	CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false" $(TOOL) golangci-lint run ./...
+	$(LINT) ./...
+	$(LINT) --config .ci/lint-new.yml --new-from-rev "$$(git log --diff-filter=A --format=%H -- .ci/lint-new.yml | tail -n 1)" ./...
 	./.ci/console check
 	@! git grep -nE '^(<{7}|>{7}) ' # what a merge leaves behind
 

@@ -18,6 +18,8 @@ jobs:
       options: --privileged
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The linters tell new lines from old ones by the history.
       - uses: actions/setup-node@v4
         with:
           node-version: 20
