@@ -2,6 +2,9 @@ module suodi
 
 go 1.26.0
 
+// Some of the console's npm packages contain Go files, which are not ours to build, test or lint.
+ignore node_modules
+
 require (
 	cel.dev/cel-go v0.33.2
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0
