@@ -179,7 +179,7 @@ func (a *applier) refold(domain, from, to string, remember bool) error {
 	if stored.GetDeletedAt() == 0 {
 		a.unindex(a.fingerprintKey(stored, flat))
 		a.indexBindings(flat, stored, nil)
-		a.indexStaffLinks(flat, stored, nil)
+		a.indexMaintainedLinks(flat, stored, nil)
 		if err := a.updateSubpathCount(domain, stored, nil); err != nil {
 			return err
 		}

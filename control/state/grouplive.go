@@ -47,15 +47,15 @@ func toLive(stored *statepb.Live) *link.Live {
 	return l
 }
 
-// liveKey is the key of a link in the index of staff links.
+// liveKey is the key of a link in the index of maintained links.
 func liveKey(flat []byte) []byte { return key(prefixLive, flat) }
 
-// isStaffLink reports whether staff maintain a link regularly: a live code, or one with a week.
-func isStaffLink(l *statepb.Link) bool { return l.GetLive() != nil || l.GetWeek() != nil }
+// isMaintained reports whether staff maintain a link regularly: a live code, or one with a week.
+func isMaintained(l *statepb.Link) bool { return l.GetLive() != nil || l.GetWeek() != nil }
 
-// indexStaffLinks updates the index of staff links.
-func (a *applier) indexStaffLinks(flat []byte, old, stored *statepb.Link) {
-	switch was, is := isStaffLink(old), isStaffLink(stored); {
+// indexMaintainedLinks updates the index of maintained links.
+func (a *applier) indexMaintainedLinks(flat []byte, old, stored *statepb.Link) {
+	switch was, is := isMaintained(old), isMaintained(stored); {
 	case is && !was:
 		a.batch.Set(liveKey(flat), nil)
 	case was && !is:
@@ -65,13 +65,12 @@ func (a *applier) indexStaffLinks(flat []byte, old, stored *statepb.Link) {
 
 // LiveCodes returns the live codes by domain and slug.
 func LiveCodes(r raftstore.Reader) ([]*link.Link, error) {
-	links, err := StaffLinks(r)
+	links, err := MaintainedLinks(r)
 	return slices.DeleteFunc(links, func(l *link.Link) bool { return l.Live == nil }), err
 }
 
-// StaffLinks returns the links that staff maintain, by domain and slug: live codes and links with a
-// week.
-func StaffLinks(r raftstore.Reader) (links []*link.Link, err error) {
+// MaintainedLinks returns the links that staff maintain, by domain and slug: live codes and links with a week.
+func MaintainedLinks(r raftstore.Reader) (links []*link.Link, err error) {
 	for item, err := range r.Scan([]byte{prefixLive}, end([]byte{prefixLive})) {
 		if err != nil {
 			return nil, err
@@ -81,15 +80,16 @@ func StaffLinks(r raftstore.Reader) (links []*link.Link, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if found && stored.GetDeletedAt() == 0 && isStaffLink(stored) {
+		if found && stored.GetDeletedAt() == 0 && isMaintained(stored) {
 			links = append(links, ToLink(stored, revision))
 		}
 	}
 	return links, nil
 }
 
-// AllStaffLinks is StaffLinks with those that somebody may not see: the caller decides what they learn of them.
-func AllStaffLinks(r raftstore.Reader) ([]*link.Link, error) { return StaffLinks(whole(r)) }
+// AllMaintainedLinks is MaintainedLinks with those that somebody may not see: the caller decides what they learn of
+// them.
+func AllMaintainedLinks(r raftstore.Reader) ([]*link.Link, error) { return MaintainedLinks(whole(r)) }
 
 var liveSecretKey = key(prefixCluster, []byte{'s'})
 

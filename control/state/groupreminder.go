@@ -63,7 +63,7 @@ func Reminder(r raftstore.Reader, now time.Time) (*statepb.RemindLive, error) {
 	if due == nil {
 		return nil, nil
 	}
-	links, err := StaffLinks(r)
+	links, err := MaintainedLinks(r)
 	if err != nil || len(links) == 0 {
 		return nil, err
 	}

@@ -155,7 +155,7 @@ func (a *applier) writeLink(k, flat []byte, stored, old *statepb.Link, records *
 	}
 	a.publish(link.Bucket(flat), flat, record)
 	a.indexExpiry(flat, old, stored)
-	a.indexStaffLinks(flat, old, stored)
+	a.indexMaintainedLinks(flat, old, stored)
 	a.indexExternalID(flat, old, stored)
 	a.deleteMembers(old, stored)
 	if records.plain != nil {

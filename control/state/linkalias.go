@@ -175,7 +175,7 @@ func (a *applier) moveLinkData(flat, target []byte, old, stored *statepb.Link) e
 	a.index(newestKey(stored.GetId()), target)
 	a.unindex(a.fingerprintKey(old, flat))
 	a.indexBindings(flat, old, nil)
-	a.indexStaffLinks(flat, old, nil)
+	a.indexMaintainedLinks(flat, old, nil)
 	a.indexExternalID(target, old, stored)
 	a.deleteMembers(old, stored)
 	if err := a.moveExpiry(flat, target, old, stored); err != nil {

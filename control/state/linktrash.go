@@ -81,7 +81,7 @@ func (a *applier) withdraw(flat []byte, old *statepb.Link) error {
 	a.unindex(newestKey(old.GetId()))
 	a.indexBindings(flat, old, nil)
 	a.indexExpiry(flat, old, nil)
-	a.indexStaffLinks(flat, old, nil)
+	a.indexMaintainedLinks(flat, old, nil)
 	a.indexExternalID(flat, old, nil)
 	if err := errors.Join(a.updateSubpathCount(old.GetDomain(), old, nil), a.deleteHealth(old.GetId())); err != nil {
 		return err

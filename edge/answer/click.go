@@ -65,7 +65,7 @@ func (v *visit) describeClick(result click.Outcome, status int, key []byte) *cli
 	c.Query = v.clickQuery()
 	c.Route, c.Share = 0, 0
 	if result == click.Redirected && v.outcome != outcomeRoot {
-		c.Route, c.Share = uint8(v.routeNumber), uint8(v.shareNumber)
+		c.Route, c.Share = uint8(v.routeNumber), uint8(v.targetNumber)
 		if v.isRoutedByFilter() {
 			c.Route = click.RouteByFilter
 		}
@@ -82,7 +82,7 @@ func (v *visit) describeClick(result click.Outcome, status int, key []byte) *cli
 func (v *visit) opensManyLinks(c *click.Click) bool {
 	if !v.burstKnown {
 		v.burstKnown = true
-		v.inBurst = v.config.Clicks.OpensMany(c) && !v.isHidden()
+		v.inBurst = v.config.Clicks.OpensMany(c) && !v.isHiddenByProxy()
 	}
 	return v.inBurst
 }
@@ -122,6 +122,7 @@ func (v *visit) withClickID(utm []byte) []byte {
 	if keys == nil || v.trace != nil || v.preview {
 		return withoutID
 	}
+	// The origin is what a later order will count for; sealed, it is the click's id.
 	origin := v.config.Sales.Origin(v.describeClick(click.Redirected, v.record.Status(), v.key))
 	id, err := origin.Seal(keys.Click)
 	if err != nil {

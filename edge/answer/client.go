@@ -73,9 +73,9 @@ func parseForwarded(entry string) (address netip.Addr, valid bool) {
 // loadBalancers are addresses that providers use inside their networks, beside the private ones.
 var loadBalancers = netip.MustParsePrefix("100.64.0.0/10")
 
-// isHidden reports whether a proxy that is not trusted hides the visitor, so that many people look like one. Only a
-// proxy in the edge's own network counts: from outside, anybody could pretend to be one.
-func (v *visit) isHidden() bool {
+// isHiddenByProxy reports whether a proxy that is not trusted hides the visitor, so that many people look like one.
+// Only a proxy in the edge's own network counts: from outside, anybody could pretend to be one.
+func (v *visit) isHiddenByProxy() bool {
 	if len(v.headers.forwardedFor) == 0 {
 		return false
 	}
@@ -86,7 +86,7 @@ func (v *visit) isHidden() bool {
 
 // noteHidingProxy remembers the proxy that hides the visitor, if there is one.
 func (v *visit) noteHidingProxy() {
-	if v.isHidden() {
+	if v.isHiddenByProxy() {
 		proxy := v.request.Peer
 		v.answerer.hidingProxy.Store(&proxy)
 	}

@@ -13,6 +13,7 @@
 //
 // A live code is a link whose page shows the QR code of one of several chat groups. When it is closed, it may name a
 // successor, another live code. A preview is a short link with + after it, which shows the target without going there.
+// A pass is a signed token, in the query or a cookie, that admits a visitor to a live code that is not open to all.
 // A visit is explained when `suodi link explain` asks what would happen to it: it is traced, and not a click.
 //
 // # Where else to look

@@ -131,11 +131,11 @@ func (v *visit) explainTarget() {
 		return // nothing is added to it
 	case v.routeNumber > 0:
 		target.From = explain.TargetRoute
-	case v.shareNumber > 0:
+	case v.targetNumber > 0:
 		split := v.record.Split()
 		target.From = explain.TargetSplit
-		target.Share = v.shareNumber
-		_, target.Weight = split.Target(v.shareNumber - 1)
+		target.Share = v.targetNumber
+		_, target.Weight = split.Target(v.targetNumber - 1)
 		target.Weights = split.Weights()
 	}
 	target.Rest = string(v.subpath)

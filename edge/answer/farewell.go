@@ -42,14 +42,14 @@ func (v *visit) sayFarewell() flow {
 	}
 	data := page.Data{Lang: v.language()}
 	result := v.farewell
-	if result == outcomeNone && v.isOver() {
+	if result == outcomeNone && v.isLinkOver() {
 		_, message := code.Next()
 		data.Reason = borrowString(message)
 		result = outcomeExpired
 	}
 	if v.domain.isHome(v.target) { // that stands for no destination
 		g := groupVisit{visit: v, code: code}
-		if data.Reason == "" && !v.isOver() && !g.mayEnter() {
+		if data.Reason == "" && !v.isLinkOver() && !g.mayEnter() {
 			data.Reason = page.ByInvitation[data.Lang]
 		}
 		return v.show(page.Closed, cmp.Or(result, outcomeLiveCode), &data)

@@ -34,7 +34,8 @@ const (
 )
 
 const (
-	// groupCookie begins the name of the cookie with the group that a visitor was shown, as id.since.
+	// groupCookie begins the name of the cookie with the group that a visitor was shown, as id.since. Since is
+	// when the group took its slot, so that the cookie does not match a group that takes the slot later.
 	groupCookie = "suodi-group-"
 	// skippedCookie begins the name of the cookie with the ids of the groups that the visitor could not join, each
 	// after a hyphen and the latest last.
@@ -72,7 +73,7 @@ type groupVisit struct {
 // destination.
 func (v *visit) showGroup() flow {
 	code, isLiveCode := v.record.LiveCode()
-	if !isLiveCode || v.isOver() {
+	if !isLiveCode || v.isLinkOver() {
 		return proceed
 	}
 	g := &groupVisit{visit: v, code: code}
@@ -232,5 +233,6 @@ func (g *groupVisit) placeDemand(group *link.SlotReader) Demand {
 		day := link.DayOf(g.now().In(g.domain.location))
 		return Demand{Key: link.AppendDaily(key, group.ID, uint32(day)), Total: uint64(group.Daily), Created: created}
 	}
+	// The key contains when the members were last counted, so that each count begins a new stock of places.
 	return Demand{Key: link.AppendPlaces(key, group.ID, group.Counted), Total: uint64(group.Places()), Created: created}
 }

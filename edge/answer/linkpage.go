@@ -81,7 +81,7 @@ func buttonQuery(id int) string { return "?" + buttonKey + "=" + strconv.Itoa(id
 // followButton leads to a button's address, or shows it to a preview.
 func (v *visit) followButton(button *link.ButtonReader) flow {
 	v.routeNumber = click.RouteByButton
-	v.shareNumber = int(button.ID)
+	v.targetNumber = int(button.ID)
 	added := forwarding{utm: v.withClickID(v.record.UTM())}
 	v.buffers.target = added.appendTarget(v.buffers.target[:0], v.fillSource(button.URL))
 	v.target = v.buffers.target

@@ -20,7 +20,7 @@ func (v *visit) showPreview() flow {
 	path := withoutPlus(string(v.request.path()))
 	data := page.Data{Lang: v.language(), ShortURL: v.domain.baseURL + path}
 	if v.routeNumber == click.RouteByButton {
-		data.ShortURL += buttonQuery(v.shareNumber)
+		data.ShortURL += buttonQuery(v.targetNumber)
 	}
 	if v.domain.guestURL != "" {
 		data.Report = v.domain.guestURL + "/report#" + string(v.domain.name) + path

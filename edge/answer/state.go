@@ -37,8 +37,8 @@ func (v *visit) hasExpired() bool {
 	return expires != 0 && v.now().Unix() >= expires
 }
 
-// isOver reports whether the link is archived or has expired.
-func (v *visit) isOver() bool { return v.record.State() == link.StateArchived || v.hasExpired() }
+// isLinkOver reports whether the link is archived or has expired.
+func (v *visit) isLinkOver() bool { return v.record.State() == link.StateArchived || v.hasExpired() }
 
 // answerEnded answers a visit to a link that is over or used up. Visits to a live code that has neither a successor
 // nor a fallback proceed to its destination, or to the step that shows its farewell message.

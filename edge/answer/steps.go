@@ -63,6 +63,7 @@ func (v *visit) takeStepsAfterLink() {
 	} else {
 		v.take(fastAfterLink)
 	}
+	// Facts has a bit for each fact about the visitor that has been gathered, which begins just before filters run.
 	reachedFilters := v.slot.Visit.Facts != 0
 	if reachedFilters && v.trace == nil && !v.awaits() {
 		v.answerer.samples.take(v) // New versions of filters are tried on recent visits.

@@ -89,7 +89,7 @@ func (v *visit) chooseShare() {
 		return
 	}
 	target, _ := split.Target(index)
-	v.shareNumber = index + 1
+	v.targetNumber = index + 1
 	v.divertTo(target)
 }
 

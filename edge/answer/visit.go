@@ -56,11 +56,11 @@ type visitState struct {
 	number       uint64 // from 1; 0: unknown or not needed
 
 	// Where the visit goes.
-	target      []byte
-	diverted    bool   // the target is not the link's own destination
-	routeNumber int    // of the link's route, from 1, or click.RouteByButton; 0: none
-	shareNumber int    // of the split's target, from 1, or the id of a button; 0: none
-	deepLink    []byte // opens the target in an app; nil: none
+	target       []byte
+	diverted     bool   // the target is not the link's own destination
+	routeNumber  int    // of the link's route, from 1, or click.RouteByButton; 0: none
+	targetNumber int    // of the split's target, from 1, or the id of a button; 0: none
+	deepLink     []byte // opens the target in an app; nil: none
 
 	// Waiting outside the slot.
 	checkedPassword *passwordAttempt // the one that the visit waited for before it began again

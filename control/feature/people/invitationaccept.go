@@ -75,7 +75,7 @@ func (s *Service) readInvitation(
 
 // seesLiveCodes reports whether somebody with only one role would see any live code.
 func seesLiveCodes(r raftstore.Reader, role *statepb.Role) (bool, error) {
-	links, err := state.AllStaffLinks(r)
+	links, err := state.AllMaintainedLinks(r)
 	seen := state.GrantOfUser(&statepb.User{Roles: []*statepb.Role{role}}).See
 	return slices.ContainsFunc(links, func(l *link.Link) bool {
 		return l.Live != nil && seen.Has(string(l.Domain), l.Space, l.CreatedBy)

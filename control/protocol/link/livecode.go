@@ -48,7 +48,8 @@ type LiveCode struct{ body []byte }
 // SlotReader reads the groups of a live code, one after the other.
 type SlotReader struct {
 	ID, Size, Members uint32
-	Counted, Since    uint32
+	Counted           uint32 // when the members were last counted
+	Since             uint32 // when this group took the slot
 	Daily             uint32
 	Ends              int64
 	Topic, URL        []byte

@@ -69,7 +69,7 @@ func (p Replacement) recount(slot *link.Slot, left uint32, now time.Time) error 
 		// Another group takes the slot from now on, and its members are counted anew.
 		slot.Since, slot.Counted = &counted, &counted
 		slot.Members = 0
-		// What was done when the former group went quiet, and when, says nothing about this one.
+		// Care is the last action that staff took because the former group was quiet, and Cared its time.
 		slot.Care, slot.Cared = "", nil
 	case p.Members == nil && state.HasFewPlaces(slot, left):
 		return &ReplacementError{

@@ -50,10 +50,10 @@ func (u Use) Name() string {
 	return u.Link.Title + " " + u.Slot.Name
 }
 
-// UsesElsewhere returns the groups that have a code in open live codes other than l, even in those that the reader
-// hides. Personal codes, which have a daily limit, do not count: colleagues add people from several posters.
+// UsesElsewhere returns the groups that have a code in open live codes other than l, even in those that the caller
+// may not see. Personal codes, which have a daily limit, do not count: colleagues add people from several posters.
 func UsesElsewhere(r raftstore.Reader, l *link.Link, url string, now time.Time) ([]Use, error) {
-	others, err := state.AllStaffLinks(r)
+	others, err := state.AllMaintainedLinks(r)
 	if err != nil {
 		return nil, err
 	}

@@ -65,7 +65,7 @@ func (d *desk) load() error {
 		return err
 	}
 	d.posts = posts
-	all, err := state.AllStaffLinks(d.reader)
+	all, err := state.AllMaintainedLinks(d.reader)
 	if err != nil {
 		return err
 	}

@@ -23,10 +23,10 @@ const (
 
 // The reasons for which an order is held until a person has decided. The API shows them as they are.
 const (
-	reasonClaimed = "claimed"
-	reasonLarge   = "large"
-	reasonQuick   = "quick"
-	reasonOwn     = "own"
+	reasonClaimed = "claimed" // Only a browser said which click it came from, and not at the time of the order.
+	reasonLarge   = "large"   // It is worth many times the usual order.
+	reasonQuick   = "quick"   // It followed the click too soon.
+	reasonOwn     = "own"     // The partner placed it.
 )
 
 // commissionFor returns the partner's share of a value, rounded to the nearest cent.
@@ -39,7 +39,8 @@ func commissionFor(value int64, terms *statepb.PartnerTerms) int64 {
 // Calculator turns a partner's orders into the lines of a statement.
 type Calculator struct {
 	Partner *statepb.Partner
-	// CustomerNumbers are the partner's numbers as a customer.
+	// CustomerNumbers identify the partner as a buyer, so that their own orders are noticed. Customers are numbered,
+	// and one whose records were merged has several numbers.
 	CustomerNumbers []uint32
 	// Usual is the usual value of all the partner's orders.
 	Usual Money
@@ -85,7 +86,7 @@ func earns(order Order, terms *statepb.PartnerTerms) bool {
 func (c *Calculator) orderLine(order Order, terms *statepb.PartnerTerms, now time.Time) Line {
 	line := Line{
 		At:       time.Unix(order.GetAt(), 0).UTC(),
-		Ending:   order.GetEnding(),
+		Ending:   order.GetEnding(), // The last characters of the order number are all that partners see of it.
 		Currency: order.GetCurrency(),
 		Order:    order,
 		PaidAt:   order.GetPaidAt(),
