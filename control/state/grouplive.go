@@ -69,7 +69,8 @@ func LiveCodes(r raftstore.Reader) ([]*link.Link, error) {
 	return slices.DeleteFunc(links, func(l *link.Link) bool { return l.Live == nil }), err
 }
 
-// MaintainedLinks returns the links that staff maintain, by domain and slug: live codes and links with a week.
+// MaintainedLinks returns the links that staff maintain, by domain and slug: live codes, whose groups' codes they
+// replace, and links with a weekly programme (link.Week), whose destinations they fill in.
 func MaintainedLinks(r raftstore.Reader) (links []*link.Link, err error) {
 	for item, err := range r.Scan([]byte{prefixLive}, end([]byte{prefixLive})) {
 		if err != nil {

@@ -7,8 +7,9 @@ import (
 	"suodi/control/protocol/link"
 )
 
-// shownCookie has the group that the visitor was last shown on the domain, escaped and in the form that links posted in
-// the group use. Clicks without a source of their own are attributed to it.
+// shownCookie has the group that the visitor was last shown on the domain, as the live code's escaped slug, a dot and
+// the group's id, which is how links posted in the group name it. Clicks without a source of their own are
+// attributed to it.
 const shownCookie = "suodi-shown"
 
 // answerCode answers with the code of the visitor's group, or of the first group with a free place, which is taken.
