@@ -21,3 +21,51 @@ export function keep(name: string, value: object | undefined): void {
 		// Storage is disabled or full: the page works without drafts.
 	}
 }
+
+/** What somebody has changed in a form and not sent. */
+export interface Unsent {
+	/** When it was last changed, in ms. */
+	at: number;
+	/** The fields that were changed, and what they held before. */
+	typed: Record<string, unknown>;
+	before: Record<string, unknown>;
+}
+
+/** The forms' drafts share one entry, so that old ones are found, and all can go when somebody signs out. */
+const formsKey = 'drafts';
+/** How long a form's draft is kept, in ms. */
+const lifetime = 7 * 86_400_000;
+/** Fields with such names are never stored, whatever a form hands in. */
+const secretName = /password|secret/i;
+
+function currentDrafts(): Record<string, Unsent> {
+	const all = Object.entries(recall<Record<string, Unsent | null>>(formsKey, {}));
+	const isCurrent = (entry: [string, Unsent | null]): entry is [string, Unsent] =>
+		Date.now() - (entry[1]?.at ?? 0) < lifetime;
+	return Object.fromEntries(all.filter(isCurrent));
+}
+
+export const readDraft = (form: string): Unsent | undefined => currentDrafts()[form];
+
+/** Stores a form's draft; undefined drops it. */
+export function writeDraft(form: string, draft: Unsent | undefined): void {
+	keep(formsKey, { ...currentDrafts(), [form]: draft });
+}
+
+export const dropDrafts = (): void => keep(formsKey, undefined);
+
+export const sameValue = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/** The draft of a form that began with some values and now has others; undefined: there is nothing to keep. */
+export function draftOf(began: object, now: object): Unsent | undefined {
+	const before = began as Record<string, unknown>;
+	const changed = Object.entries(now).filter(([name, value]) => !sameValue(value, before[name]));
+	const withoutSecrets = (name: string, value: unknown) => (secretName.test(name) ? undefined : value);
+	const stored = (fields: [string, unknown][]) =>
+		JSON.parse(JSON.stringify(Object.fromEntries(fields), withoutSecrets)) as Record<string, unknown>;
+	const typed = stored(changed);
+	if (!Object.keys(typed).length) {
+		return undefined;
+	}
+	return { at: Date.now(), typed, before: stored(changed.map(([name]) => [name, before[name]])) };
+}

@@ -1,10 +1,12 @@
 // Keyboard shortcuts on every page: c creates a link, / and f search.
+import { saveOnEnter } from './enter';
 import { route } from './route.svelte';
 
 const typing = (target: EventTarget | null): boolean =>
 	target instanceof HTMLElement && (target.isContentEditable || /^(INPUT|TEXTAREA|SELECT)$/.test(target.tagName));
 
 export function listen(): void {
+	addEventListener('keydown', saveOnEnter); // On the window, it comes after the fields' own handlers.
 	document.addEventListener('keydown', (event) => {
 		if (
 			event.defaultPrevented ||

@@ -6,6 +6,7 @@ import { settle } from '../api/settle';
 import type { operations } from '../generated/api';
 import { common } from '../text/common';
 import { language } from '../text/language.svelte';
+import { dropDrafts } from './draft';
 import { toasts } from './toast.svelte';
 
 export type Me = Schemas['MeBody'];
@@ -182,6 +183,7 @@ class Session {
 			return;
 		}
 		localStorage.removeItem(signedInKey);
+		dropDrafts();
 		this.before = this.me ?? this.before;
 		this.left = true;
 		this.me = null;

@@ -1,3 +1,16 @@
+<script module lang="ts">
+	import { getContext, setContext } from 'svelte';
+
+	interface Ending {
+		/** It was closed with Escape, Back or a tap beside it, which happens by accident, and not with a button. */
+		dismissed: boolean;
+	}
+	const contextKey = Symbol('dialog');
+
+	/** Tells a component how the dialog around it has ended; undefined: it is in none. */
+	export const enclosingDialog = () => getContext<Ending | undefined>(contextKey);
+</script>
+
 <script lang="ts">
 	import type { Snippet } from 'svelte';
 	import { route } from '../app/route.svelte';
@@ -20,9 +33,11 @@
 	const id = $props.id();
 	/** The target of the last pointerdown: selecting text and releasing outside must not close the dialog. */
 	let pressed: EventTarget | null = null;
+	const ending = setContext<Ending>(contextKey, { dismissed: false });
 
 	$effect(() => {
 		if (open && !dialog.open) {
+			ending.dismissed = false;
 			dialog.showModal();
 		} else if (!open && dialog.open) {
 			dialog.close();
@@ -36,6 +51,7 @@
 			dialog.showModal(); // browsers close a dialog on the second Escape, even if cancel is prevented
 			return;
 		}
+		ending.dismissed = open;
 		open = false;
 		onclose?.();
 	}

@@ -26,6 +26,8 @@
 		huge?: boolean;
 		/** Allows several lines, and grows with them. */
 		lines?: boolean;
+		/** Holds one line, which wraps so that all of it is seen. */
+		wraps?: boolean;
 		code?: boolean;
 		readonly?: boolean;
 		placeholder?: string;
@@ -57,6 +59,7 @@
 		large = false,
 		huge = false,
 		lines = false,
+		wraps = false,
 		code = false,
 		readonly = false,
 		placeholder = '',
@@ -96,7 +99,7 @@
 	<div class={['box', { large, huge, wrong: error, readonly, code, lines }]}>
 		{@render lead?.()}
 		{#if before}<span class="before" aria-hidden="true">{before}</span>{/if}
-		{#if lines}
+		{#if lines || wraps}
 			<textarea
 				{id}
 				bind:value
@@ -105,7 +108,11 @@
 				{readonly}
 				{required}
 				{maxlength}
+				{inputmode}
 				rows="1"
+				data-one-line={wraps ? '' : undefined}
+				enterkeyhint={wraps ? 'done' : undefined}
+				autocapitalize={wraps ? 'off' : undefined}
 				spellcheck="false"
 				aria-invalid={error ? true : undefined}
 				aria-describedby={described}

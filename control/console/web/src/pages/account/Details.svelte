@@ -3,6 +3,7 @@
 	import { statusOf } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { session } from '../../app/session.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import { common } from '../../text/common';
 	import { language } from '../../text/language.svelte';
@@ -40,6 +41,10 @@
 </script>
 
 <FormDialog title={w().details} how={w().detailsHow} verb={common().save} done={save} {onclose}>
+	<Draft
+		name="account"
+		bind:values={() => ({ name, address, spoken, zone }), (draft) => ({ name, address, spoken, zone } = draft)}
+	/>
 	<Field label={w().name} bind:value={name} autocomplete="username" maxlength={200} />
 	<Field label={w().address} type="email" bind:value={address} optional maxlength={254} />
 	<Choice

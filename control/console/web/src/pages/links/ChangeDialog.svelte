@@ -59,19 +59,6 @@
 		}
 	}
 
-	function keys(event: KeyboardEvent) {
-		if (
-			event.key === 'Enter' &&
-			event.target instanceof HTMLInputElement &&
-			!event.defaultPrevented &&
-			!event.isComposing &&
-			!busy &&
-			!shown
-		) {
-			void look();
-		}
-	}
-
 	const change = () =>
 		attempt(async () => {
 			if (!shown) {
@@ -99,8 +86,7 @@
 	<p class="soft">{w().notice[verb]}</p>
 	{#if asks}
 		<!-- Any input makes the preview obsolete. -->
-		<!-- svelte-ignore a11y_no_static_element_interactions -->
-		<div class="inputs" oninput={() => (shown = undefined)} onkeydown={keys}>
+		<div class="inputs" oninput={() => (shown = undefined)}>
 			{#if verb === 'tag'}
 				<Tags
 					autofocus

@@ -19,6 +19,8 @@
 	import { linksWords } from '../../subjects/link/listWords';
 	import { complete, flaw, type Row } from '../../subjects/link/address';
 	import type { Form } from './form.svelte';
+	import { keepRows } from './intake.svelte';
+	import KeptChoices from './KeptChoices.svelte';
 	import { manyWords as w } from './manyWords';
 	import More from './More.svelte';
 	import { moreWords } from '../../subjects/link/moreWords';
@@ -41,6 +43,9 @@
 	let busy = $state(false);
 	let shared: HTMLFormElement | undefined = $state();
 	let error: string | undefined = $state();
+
+	// Rows that are on their way may become links, and must not come back as if they had not.
+	$effect(() => keepRows(busy ? [] : $state.snapshot(left)));
 
 	const wrong = (row: Entry): string | undefined => {
 		const found = flaw(row.url);
@@ -111,6 +116,7 @@
 		} while (!error && ready.length);
 		busy = false;
 		if (!left.length) {
+			form.next('', '');
 			scrollTo(0, 0); // the button was below the list; what is left to correct is there, too
 		}
 	}
@@ -218,6 +224,7 @@
 			{/each}
 		</ul>
 		{@render more(left.length - shown.length)}
+		<KeptChoices {form} />
 		<form class="folds" bind:this={shared} onsubmit={(event) => event.preventDefault()}>
 			<Fold title={n().guard} summary={listed(form.more.guard.map((id) => catalog.name(id)))}>
 				<Tiles label={n().guard} bind:chosen={form.more.guard} all={catalog.apps} first={popularApps()} />
@@ -291,7 +298,7 @@
 		font: var(--second);
 	}
 	.folds {
-		margin-bottom: 1rem;
+		margin-block: 1rem;
 	}
 	.folds > :global(.fold + .fold) {
 		margin-top: -1px;

@@ -20,7 +20,7 @@
 	import Destination from './Destination.svelte';
 	import { Form, type Extra } from './form.svelte';
 	import GuardedApps from './GuardedApps.svelte';
-	import { Intake } from './intake.svelte';
+	import { Intake, keepRows } from './intake.svelte';
 	import More from './More.svelte';
 	import PictureButtons from './PictureButtons.svelte';
 	import SlugField from './SlugField.svelte';
@@ -148,6 +148,7 @@
 
 	function leaveMany(): void {
 		intake.rows = [];
+		keepRows([]);
 		void readRecent();
 	}
 </script>
@@ -204,6 +205,7 @@
 					/>
 				</div>
 				{#if !first}{@render slugRow()}{/if}
+				{#if form.kept.length}<Lazy within load={() => import('./KeptChoices.svelte')} {form} />{/if}
 				{#if error && !errorIsAtField}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 				{#if first}
 					<GuardedApps bind:chosen={form.more.guard} {first} />

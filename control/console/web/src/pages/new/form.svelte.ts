@@ -1,7 +1,7 @@
-// The form for a new link. Domain, apps and tags keep their values for the next link, everything
-// else begins empty.
+// The form for a new link. Domain, apps and tags keep their values for the next link, and are marked as kept.
+// Everything else begins empty.
 import type { Domain, Schemas } from '../../api/client';
-import { keep, recall } from '../../app/draft';
+import { keep, recall, sameValue } from '../../app/draft';
 import { session } from '../../app/session.svelte';
 import { catalog } from '../../catalog/catalog.svelte';
 import { meaningOf } from '../../catalog/meaning';
@@ -55,6 +55,9 @@ interface Values {
 	note: string;
 }
 
+/** What can be chosen for a link, and so can be left over from an earlier one. */
+export type Choice = Exclude<keyof Values, 'open'>;
+
 const empty: Values = {
 	domain: '',
 	guard: [],
@@ -84,6 +87,8 @@ export class Form {
 	/** Never stored in the browser. */
 	password: string = $state('');
 	more: Values = $state(recall(values, structuredClone(empty)));
+	/** The values that nobody has chosen for this link: those of the last one, or of a form that was left. */
+	private inherited: Partial<Values> = $state.raw({});
 	/** What later links have instead of what the page's address sets for one. */
 	private once: Partial<Values> = {};
 	/** The links are for a campaign that counts orders, so that destinations must get the id of each click. */
@@ -112,6 +117,10 @@ export class Form {
 		this.more.tags = [...new Set(this.more.tags)];
 		this.closePassword();
 		this.dropPast();
+		this.inherited = {
+			...$state.snapshot(this.more),
+			...Object.fromEntries(names.map((name) => [name, undefined])),
+		};
 		$effect(() => keep(typed, this.url || this.slug ? { url: this.url, slug: this.slug } : undefined));
 		$effect(() => keep(values, this.later));
 	}
@@ -120,6 +129,25 @@ export class Form {
 	private get later(): Values {
 		const all = { ...$state.snapshot(this.more), ...this.once };
 		return { ...all, open: all.open.filter((extra) => !(extra in this.once) || all[extra as 'tags'].length) };
+	}
+
+	/** The choices that the link would get from the last time. */
+	get kept(): Choice[] {
+		const shown = [
+			'domain',
+			'guard',
+			'allow',
+			...this.more.open.filter((extra) => extra !== 'password'),
+		] as Choice[];
+		return shown.filter(
+			(name) => sameValue(this.more[name], this.inherited[name]) && !sameValue(this.more[name], empty[name]),
+		);
+	}
+
+	drop(choice: Choice): void {
+		Object.assign(this.more, { [choice]: structuredClone(empty[choice]) });
+		this.more.open = this.more.open.filter((extra) => extra !== choice);
+		this.inherited = { ...this.inherited, [choice]: undefined };
 	}
 
 	/** The domain for new links. The stored one may be deleted, or not allowed for this token. */
@@ -216,6 +244,7 @@ export class Form {
 			tags,
 			open: open.filter((extra) => extra === 'tags'),
 		};
+		this.inherited = $state.snapshot(this.more);
 		this.once = this.once.tags ? { tags: this.once.tags } : {}; // a campaign gets all links until the page is left
 	}
 }

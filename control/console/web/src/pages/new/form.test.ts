@@ -25,6 +25,10 @@ expect(
 	new Form(new URLSearchParams({ orders: '1' })).body('https://shop.example/').click_parameter,
 	'sclid',
 );
+expect('what is kept', form.kept, ['domain', 'tags']);
+form.drop('tags');
+expect('a tag that was dropped', [form.kept, form.body('https://shop.example/').tags], [['domain'], undefined]);
+form.toggle('tags');
 form.more.tags = ['spring', 'chosen'];
 form.next('', '');
 expect('a tag that was chosen', form.more.tags, ['spring', 'chosen']);

@@ -1,5 +1,6 @@
 // The ways in which destinations reach the form besides typing: pasted, dropped, or read from a picture of a QR code.
 import { errorMessage, statusOf } from '../../api/problem';
+import { keep, recall } from '../../app/draft';
 import { handover } from '../../app/handover';
 import { route } from '../../app/route.svelte';
 import { session } from '../../app/session.svelte';
@@ -8,6 +9,11 @@ import { noticeWords } from '../../subjects/qr/noticeWords';
 import { pictureIn, read } from '../../subjects/qr/picture';
 import type { Form } from './form.svelte';
 import { newWords as w } from './words';
+
+const rowsKey = 'new links, typed';
+
+/** Stores the rows that have not become links yet, so that they survive a reload. */
+export const keepRows = (rows: Row[]): void => keep(rowsKey, rows.length ? { rows } : undefined);
 
 export class Intake {
 	/** The destinations, if several came at once. They are made into links together, instead of by the form. */
@@ -18,7 +24,11 @@ export class Intake {
 	/** What is wrong with the destination. */
 	error: string | undefined = $state();
 
-	constructor(private readonly form: Form) {}
+	constructor(private readonly form: Form) {
+		if (!route.query.size) {
+			this.rows = recall(rowsKey, { rows: [] as Row[] }).rows;
+		}
+	}
 
 	takeURL = (url: string, takenAt = 0): void => {
 		this.form.url = url;

@@ -34,7 +34,7 @@ export const newWords = words({
 		guardHint: 'in these apps',
 		guardFirst:
 			'Some apps block external pages. Visitors in the apps you choose are shown how to open the link in a browser.',
-		chosen: (n: number) => `${n} selected (kept for the next link)`,
+		chosen: (n: number) => `${n} selected`,
 		allow: 'Only these apps can open the link',
 		allowHint: 'leave empty to allow all',
 		all: 'all',
@@ -103,7 +103,7 @@ export const newWords = words({
 		guard: '防红平台',
 		guardHint: '提示用浏览器打开',
 		guardFirst: '微信等应用常会拦截外部网页。选中后，访客在这些应用里会看到怎么用浏览器打开。',
-		chosen: (n: number) => `已选 ${n} 个，下次沿用`,
+		chosen: (n: number) => `已选 ${n} 个`,
 		allow: '允许访问的平台',
 		allowHint: '不选就是全部都能访问',
 		all: '全部',

@@ -8,6 +8,7 @@
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Loading from '../../parts/Loading.svelte';
 	import Note from '../../parts/Note.svelte';
@@ -37,6 +38,7 @@
 	let buttons = $state([{ ...blank }, { ...blank }]);
 	let error: unknown = $state.raw();
 	let busy = $state(false);
+	let unsent: { saved: () => void } | undefined = $state.raw();
 	/** How often each button was followed, by the name that its clicks are counted under. */
 	let clicks: Record<string, number> = $state.raw({});
 
@@ -138,6 +140,7 @@
 		theirs = statusOf(wrong) === 412 ? await read() : undefined;
 		[error, busy] = [theirs ? undefined : wrong, false];
 		if (data) {
+			unsent?.saved();
 			toasts.show(data.page ? w().saved : w().redirects);
 			route.go(linkPath(data.domain, data.slug));
 		} else {
@@ -163,6 +166,13 @@
 <h1>{w().title}</h1>
 {#if path && !base}{#if error}<Note kind="bad">{errorMessage(error)}</Note>{:else}<Loading />{/if}{:else}
 	<form onsubmit={save}>
+		<Draft
+			bind:this={unsent}
+			name="page {base?.id ?? ''}"
+			bind:values={
+				() => ({ values, buttons, place, space }), (draft) => ({ values, buttons, place, space } = draft)
+			}
+		/>
 		<Field label={w().name} bind:value={values.title} required maxlength={200} error={fieldError(error, 'title')} />
 		<Field
 			label={w().text}

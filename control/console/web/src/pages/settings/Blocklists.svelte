@@ -6,6 +6,7 @@
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
@@ -141,6 +142,12 @@
 {#if edited !== undefined}
 	{@const list = edited}
 	<Dialog open title={list?.name ?? w().blocklists.add} onclose={() => (edited = undefined)}>
+		<Draft
+			name="blocklist {list?.name ?? ''}"
+			bind:values={
+				() => ({ name, more, less, action, reason }), (draft) => ({ name, more, less, action, reason } = draft)
+			}
+		/>
 		{#if !list}<Field
 				label={w().name}
 				bind:value={name}

@@ -8,6 +8,7 @@
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
@@ -24,7 +25,7 @@
 
 	let open = $state(true);
 	let name = $state(was?.name ?? '');
-	const fields = $state(
+	let fields = $state(
 		Object.fromEntries(texts.map((t) => [t, was?.[t] ?? ''])) as Record<(typeof texts)[number], string>,
 	);
 	/** As people name it: a city's. */
@@ -85,6 +86,13 @@
 </script>
 
 <Dialog bind:open title={was?.name ?? w().domains.add} wide {onclose}>
+	<Draft
+		name="domain {was?.name ?? ''}"
+		bind:values={
+			() => ({ name, fields, zone, fold, main, look, guests }),
+			(draft) => ({ name, fields, zone, fold, main, look, guests } = draft)
+		}
+	/>
 	{#if !was}
 		<Field
 			label={w().domains.name}

@@ -6,6 +6,7 @@
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
@@ -19,6 +20,7 @@
 	let password = $state('');
 	let to = $state(session.me?.address ?? '');
 	let wrong: unknown = $state.raw();
+	let unsaved: { saved: () => void } | undefined = $state.raw();
 	let unsent: unknown = $state.raw();
 	/** The ports that the server takes if none is given. The field shows others behind the host. */
 	const ports: Record<string, number> = { starttls: 587, tls: 465, none: 25 };
@@ -54,6 +56,7 @@
 		wrong = answer.error;
 		if (answer.data) {
 			show(answer.data);
+			unsaved?.saved();
 			password = '';
 			toasts.show(answer.data.host ? w().saved(p().mail) : p().mailOff);
 		}
@@ -76,6 +79,7 @@
 		void save();
 	}}
 >
+	{#if stored}<Draft bind:this={unsaved} name="mail" bind:values={f} />{/if}
 	<Field
 		label={p().host}
 		bind:value={f.host}

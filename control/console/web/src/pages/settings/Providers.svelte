@@ -7,6 +7,7 @@
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
@@ -167,6 +168,7 @@
 {#if edited !== undefined}
 	{@const one = edited}
 	<Dialog open title={one?.name ?? p().add} wide onclose={() => (edited = undefined)}>
+		<Draft name="provider {one?.name ?? ''}" bind:values={() => ({ f, kind }), (draft) => ({ f, kind } = draft)} />
 		{#if !one}
 			<Field
 				label={w().name}

@@ -9,6 +9,7 @@
 	import Tiles, { popularApps } from '../../catalog/Tiles.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Tags from '../../parts/Tags.svelte';
@@ -144,6 +145,10 @@
 {#if edited !== undefined}
 	{@const template = edited}
 	<Dialog open wide title={template ? nameOf(template) : w().templates.add} onclose={() => (edited = undefined)}>
+		<Draft
+			name="link template {template?.name ?? ''}"
+			bind:values={() => ({ title, form }), (draft) => ({ title, form } = draft)}
+		/>
 		<Field
 			label={linkWords().templateName}
 			bind:value={title}

@@ -9,6 +9,7 @@
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
@@ -81,6 +82,7 @@
 	function add() {
 		[name, made, wrong, domains, adding] = ['', undefined, undefined, [], true];
 		space = '';
+		life = '0';
 		may = offered.filter((scope) => ['links:read', 'links:write'].includes(scope));
 	}
 
@@ -157,6 +159,12 @@
 		<p>{w().tokens.made}</p>
 		<output>{made}</output>
 	{:else}
+		<Draft
+			name={own ? 'own token' : 'token'}
+			bind:values={
+				() => ({ name, may, domains, space, life }), (draft) => ({ name, may, domains, space, life } = draft)
+			}
+		/>
 		<Field label={w().tokens.name} bind:value={name} />
 		<fieldset>
 			<legend>{w().tokens.scopes}</legend>

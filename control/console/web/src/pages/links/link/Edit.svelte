@@ -15,7 +15,8 @@
 	import Field from '../../../parts/Field.svelte';
 	import Note from '../../../parts/Note.svelte';
 	import Tags from '../../../parts/Tags.svelte';
-	import { escapeControls, listed, moment } from '../../../text/format';
+	import Unsaved from '../../../parts/Unsaved.svelte';
+	import { escapeControls, listed } from '../../../text/format';
 	import { who } from '../../../text/who';
 	import Choice from '../../../parts/Choice.svelte';
 	import { fieldName, show } from '../../../subjects/link/fields';
@@ -200,13 +201,13 @@
 	{:else}
 		<div class="fields">
 			<h2>{w().edit}</h2>
-			{#if left && changed.length}<Note title={w().left(moment(left))}>
-					{listed(changed.map(fieldName))}.
-					<button type="button" class="way" onclick={() => take(link)}>{w().discard}</button>
-				</Note>{/if}
+			{#if left && changed.length}
+				<Unsaved at={left} fields={listed(changed.map(fieldName))} ondiscard={() => take(link)} />
+			{/if}
 			<Field
 				label={fieldName('url')}
-				lines
+				wraps
+				inputmode="url"
 				bind:value={values.url}
 				error={errors('url')}
 				hint={changed.includes('url') ? w().changed : undefined}

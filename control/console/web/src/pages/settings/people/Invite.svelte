@@ -4,6 +4,7 @@
 	import { settle } from '../../../api/settle';
 	import { route } from '../../../app/route.svelte';
 	import Button from '../../../parts/Button.svelte';
+	import Draft from '../../../parts/Draft.svelte';
 	import Field from '../../../parts/Field.svelte';
 	import Note from '../../../parts/Note.svelte';
 	import Choice from '../../../parts/Choice.svelte';
@@ -20,7 +21,9 @@
 
 	let name = $state('');
 	let address = $state('');
-	let role: Role = $state.raw(moved({ role: 'member' }, `space/${route.query.get('space') ?? ''}`));
+	const firstRole = () => moved({ role: 'member' }, `space/${route.query.get('space') ?? ''}`);
+	let role: Role = $state.raw(firstRole());
+	let unsent: { saved: () => void } | undefined = $state.raw();
 	let busy = $state(false);
 	let error: unknown = $state.raw();
 	let made: Schemas['NewInvitationBody'] | undefined = $state.raw();
@@ -58,10 +61,17 @@
 		busy = false;
 		error = answer.error;
 		if (answer.data) {
+			unsent?.saved();
 			made = answer.data;
 			name = address = '';
 			oninvited();
 		}
+	}
+
+	/** Nothing stays from the last invitation: a role or a space that is overlooked gives a stranger rights. */
+	function another(): void {
+		role = firstRole();
+		made = undefined;
 	}
 </script>
 
@@ -69,6 +79,11 @@
 	<!-- The link that was made does not follow later changes. -->
 	<fieldset class="fields" disabled={made !== undefined}>
 		<h2>{w().invite.title}</h2>
+		{#if !made}<Draft
+				bind:this={unsent}
+				name="invitation"
+				bind:values={() => ({ name, address, role }), (draft) => ({ name, address, role } = draft)}
+			/>{/if}
 		<Field
 			label={w().invite.name}
 			bind:value={name}
@@ -118,7 +133,7 @@
 		<div class="ready" role="status" {@attach (ready) => ready.scrollIntoView({ block: 'nearest' })}>
 			<strong>{w().invite.ready}</strong>
 			<Ready invitation={made} />
-			<Button kind="bare" onclick={() => (made = undefined)}>{w().invite.another}</Button>
+			<Button kind="bare" onclick={another}>{w().invite.another}</Button>
 		</div>
 	{/if}
 </form>

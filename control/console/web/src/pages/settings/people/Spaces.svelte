@@ -6,6 +6,7 @@
 	import { toasts } from '../../../app/toast.svelte';
 	import { spaces, type Space } from '../../../catalog/spaces.svelte';
 	import Button from '../../../parts/Button.svelte';
+	import Draft from '../../../parts/Draft.svelte';
 	import Field from '../../../parts/Field.svelte';
 	import Icon from '../../../parts/Icon.svelte';
 	import Initials from '../../../parts/Initials.svelte';
@@ -123,6 +124,7 @@
 		done={() => save(space)}
 		onclose={() => (edited = undefined)}
 	>
+		<Draft name="space {space?.name ?? ''}" bind:values={() => ({ title }), (draft) => ({ title } = draft)} />
 		<Field label={w().space.name} bind:value={title} help={w().space.nameHelp} maxlength={200} />
 	</FormDialog>
 {/if}
