@@ -342,7 +342,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/invitations": "get post", "/v1/invitations/read": "post", "/v1/invitations/accept": "post", "/v1/invitations/{id}": "delete", "/v1/sessions/codes": "post", "/v1/sessions/current": "get", "/v1/sessions/{id}": "delete", "/v1/sessions/{id}/confirm": "post",
 		"/v1/sessions/ways": "get", "/v1/sessions/forgotten": "post", "/v1/mail": "get put", "/v1/mail/test": "post", "/v1/providers": "get", "/v1/providers/{name}": "get put delete",
 		"/v1/applicants": "get", "/v1/applicants/{id}": "delete", "/v1/applicants/{id}/approve": "post",
-		"/v1/guests/domains": "get", "/v1/guests/links": "post", "/v1/reports": "get post", "/v1/reports/{domain}/{slug}": "delete",
+		"/v1/guests/domains": "get", "/v1/guests/links": "post", "/v1/guests/qr/decode": "post", "/v1/reports": "get post", "/v1/reports/{domain}/{slug}": "delete",
 		"/v1/join-tokens": "get post", "/v1/join-tokens/{id}": "delete",
 		"/v1/identities": "get", "/v1/identities/{serial}/revoke": "post", "/v1/identities/{role}/{node}/revoke": "post",
 		"/v1/links/{domain}/{slug}/history": "get", "/v1/links/{domain}/{slug}/diff": "get", "/v1/links/{domain}/{slug}/undo": "post", "/v1/links/{domain}/{slug}/rename": "post",

@@ -299,6 +299,7 @@ var asked = []struct {
 	{id: "revoke-certificate", method: "POST", path: "/v1/identities/0a/revoke", body: `{}`, fails: 404},
 
 	{id: "list-guest-domains", method: "GET", path: "/v1/guests/domains"},
+	{id: "decode-guest-qr", method: "POST", path: "/v1/guests/qr/decode", body: dot, fails: 403},
 	{id: "create-guest-link", method: "POST", path: "/v1/guests/links", body: `{"url":"https://example.org/"}`, fails: 403},
 	{id: "create-report", method: "POST", path: "/v1/reports", body: `{"domain":"go.example.com","slug":"none","reason":"spam"}`, fails: 403},
 	{id: "list-reports", method: "GET", path: "/v1/reports"},

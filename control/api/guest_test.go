@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"encoding/base64"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -38,6 +39,18 @@ func TestGuests(t *testing.T) {
 	}
 	n.do("GET", "/v1/links?person=guest", "").want(200).is(slug, "links", 0, "slug").is(1, "total")
 	n.do("GET", "/v1/audit?token=guest", "").want(200).is("create-guest-link", "records", 0, "operation")
+
+	nobody.do("GET", "/v1/guests/domains", "").want(200).is(nil, "platforms", 0, "match")
+	nobody.do("POST", "/v1/guests/links", `{"url":"Kettle https://example.org/k"}`).problem(422, "words around")
+	guarded := nobody.do("POST", "/v1/guests/links", `{"url":"https://example.org/","guard":["qq"],"allow":["ios"]}`)
+	n.do("GET", "/v1/links?guard=qq", "").want(200).is("ios", "links", 0, "allow", 0)
+	encoded := strings.TrimPrefix(guarded.want(201).get("qr_code").(string), "data:image/png;base64,")
+	picture, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	nobody.do("POST", "/v1/guests/qr/decode", string(picture), "Content-Type", "image/png").want(200).
+		is(guarded.get("short_url"), "codes", 0, "text")
 
 	report := func(domain, slug, more string) *answer {
 		return nobody.do("POST", "/v1/reports", `{"domain":"`+domain+`","slug":"`+slug+`"`+more+`}`)

@@ -100,6 +100,7 @@ var notOnce = map[string]string{
 	"import-conversions": "counts each order once", "delete-share": "is idempotent", "read-share": "changes nothing", "read-partner": "changes nothing", "create-customer-links": "adds each customer once", "pay-partner": "pays nothing twice", "judge-commission": "needs an order",
 	"adopt-share": "is idempotent",
 	"export-kit":  "changes nothing", "delete-kit-use": "is possible once",
+	"decode-guest-qr":   "changes nothing",
 	"create-guest-link": "needs a domain that is open to guests", "create-report": "adds to the reports of the link", "delete-report": "is idempotent",
 	"create-invitation": "is shown once", "accept-invitation": "is possible once", "delete-invitation": "is idempotent", "read-invitation": "changes nothing",
 	"begin-passkey": "changes nothing", "begin-passkey-session": "changes nothing", "create-passkey": "is possible once", "create-passkey-session": "is possible once", "delete-passkey": "is idempotent",

@@ -238,6 +238,7 @@ var scopeOf = map[string]need{
 
 	"list-guest-domains": anyToken.withoutToken(),
 	"create-guest-link":  anyToken.withoutToken(),
+	"decode-guest-qr":    anyToken.withoutToken(),
 	"create-report":      anyToken.withoutToken(),
 	"list-reports":       writeLinks,
 	"delete-report":      writeLinks,

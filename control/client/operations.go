@@ -465,6 +465,18 @@ func (c *Client) CreateToken(ctx context.Context, r CreateTokenRequest) (*NewTok
 	return fetch[NewToken](ctx, c, Call{Method: http.MethodPost, Path: "/v1/tokens", Change: r.Change, Body: r.Body, Once: true})
 }
 
+// DecodeGuestQRRequest holds the parameters of DecodeGuestQR.
+type DecodeGuestQRRequest struct {
+	Body Content
+}
+
+// DecodeGuestQR is POST /v1/guests/qr/decode: read the QR codes in a picture without
+// signing in. Only if a domain has guest_url. Each IP address can send thirty pictures
+// an hour.
+func (c *Client) DecodeGuestQR(ctx context.Context, r DecodeGuestQRRequest) (*DecodeQRResult, *Response, error) {
+	return fetch[DecodeQRResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/guests/qr/decode", Body: r.Body, NoKey: true})
+}
+
 // DecodeQRRequest holds the parameters of DecodeQR.
 type DecodeQRRequest struct {
 	Body Content

@@ -766,8 +766,12 @@ type CreateConversionInput struct {
 }
 
 type CreateGuestLinkInput struct {
+	// Ids of the only platforms that can open the link; empty = all.
+	Allow []string `json:"allow,omitempty"`
 	// Default: the first domain that is open to everybody.
 	Domain *string `json:"domain,omitempty"`
+	// Ids of apps whose visitors get a page that says how to open the link in a browser.
+	Guard []string `json:"guard,omitempty"`
 	// The link's destination.
 	URL string `json:"url"`
 }
@@ -1190,6 +1194,11 @@ type EditJob struct {
 	ID string `json:"id"`
 	// The first links that failed or were skipped.
 	Problems []EditNote `json:"problems,omitempty"`
+	// Only in the response to the edit or its dry run: number of changed links whose
+	// visitors all go where they went, because of a split, a page or groups.
+	ReachesNobody int `json:"reaches_nobody,omitempty"`
+	// Likewise, the number of changed links of which some visitors go where they went.
+	ReachesSome int `json:"reaches_some,omitempty"`
 	// Why it stopped or failed.
 	Reason string `json:"reason,omitempty"`
 	// Number of links skipped because somebody else changed them in the meantime.
@@ -1203,6 +1212,8 @@ type EditJob struct {
 	// Number of links that needed no change.
 	Unchanged int       `json:"unchanged"`
 	UpdatedAt time.Time `json:"updated_at"`
+	// The first 20 of those links, and why.
+	Warnings []LinkWarning `json:"warnings,omitempty"`
 	// Summary of the selected links and the change.
 	What string `json:"what"`
 }
@@ -1604,6 +1615,19 @@ type ForgottenInput struct {
 	User string `json:"user"`
 }
 
+type Gap struct {
+	// The field that takes precedence. One of live, page, split, routes, week, deep_links,
+	// preview.
+	Cause string `json:"cause"`
+	// Whether the change reaches no visitor, or only some. One of reaches_nobody,
+	// reaches_some.
+	Code string `json:"code"`
+	// The field that was changed: url or deep_links.
+	Field string `json:"field"`
+	// The same in words, with the way out.
+	Text string `json:"text"`
+}
+
 type Goal struct {
 	// About how many are needed on each remaining day, including today, to reach the
 	// target. Absent: next to none, or the campaign is over or has no last day.
@@ -1680,16 +1704,37 @@ type GroupRole struct {
 type GuestDomain struct {
 	// Beginning of its short links.
 	BaseURL string `json:"base_url"`
-	Name    string `json:"name"`
+	// Text in the footer of the domain's pages.
+	FooterText string `json:"footer_text,omitempty"`
+	// URL that the footer text links to.
+	FooterURL string `json:"footer_url,omitempty"`
+	// Colour of the logo on the domain's pages.
+	LogoColor string `json:"logo_color,omitempty"`
+	Name      string `json:"name"`
+	// Name shown on the domain's pages.
+	PageName string `json:"page_name,omitempty"`
 }
 
 type GuestLink struct {
 	// When it stops working.
 	EndsAt time.Time `json:"ends_at"`
+	// Its QR code: a PNG picture as a data URL.
+	QRCode string `json:"qr_code"`
 	// URL that visitors open.
 	ShortURL string `json:"short_url"`
 	// Destination URL.
 	URL string `json:"url"`
+}
+
+type GuestPlatform struct {
+	// English name.
+	En string `json:"en"`
+	// Id for guard and allow.
+	ID string `json:"id"`
+	// Kind of platform; only those of the kind app can be guarded.
+	Kind string `json:"kind"`
+	// Chinese name.
+	Zh string `json:"zh"`
 }
 
 type HeldUp struct {
@@ -1984,6 +2029,9 @@ type Link struct {
 	LooksLike string `json:"looks_like,omitempty"`
 	// Whether the destination's host mixes scripts in one word, and so may imitate another.
 	MixedScript bool `json:"mixed_script"`
+	// Only in the response to a change: present if visitors, or some of them, will go where
+	// they went before. With Suodi-Dry-Run, the same is in the problem's errors.
+	Reach *Gap `json:"reach,omitempty"`
 	// URL that visitors open.
 	ShortURL string `json:"short_url"`
 	// Host of the destination, with internationalised names in Unicode.
@@ -1994,7 +2042,8 @@ type Link struct {
 	// visit.
 	VisitsLeft *int `json:"visits_left,omitempty"`
 	// Why the destination's host is suspicious: mixed_script (it mixes scripts in one word)
-	// or look_alike (it has letters that look like other letters).
+	// or look_alike (it has letters that look like other letters). In the response to a
+	// change also reaches_nobody or reaches_some: see reach.
 	Warnings []string `json:"warnings"`
 }
 
@@ -2329,6 +2378,21 @@ type LinkVersion struct {
 	Revision string `json:"revision"`
 }
 
+type LinkWarning struct {
+	// The field that takes precedence. One of live, page, split, routes, week, deep_links,
+	// preview.
+	Cause string `json:"cause"`
+	// Whether the change reaches no visitor, or only some. One of reaches_nobody,
+	// reaches_some.
+	Code string `json:"code"`
+	// The field that was changed: url or deep_links.
+	Field string `json:"field"`
+	// Domain and slug.
+	Link string `json:"link"`
+	// The same in words, with the way out.
+	Text string `json:"text"`
+}
+
 type List struct {
 	CreatedAt time.Time `json:"created_at"`
 	// Hash of all entries; only present when a single list is read.
@@ -2451,6 +2515,8 @@ type ListFiltersResult struct {
 type ListGuestDomainsResult struct {
 	// Sorted by name; empty: no domain is open to everybody.
 	Domains []GuestDomain `json:"domains"`
+	// What guests can guard and allow.
+	Platforms []GuestPlatform `json:"platforms,omitempty"`
 }
 
 type ListHistoryResult struct {

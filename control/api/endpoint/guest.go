@@ -14,8 +14,11 @@ import (
 var guestRate = auth.Rate{PerSecond: 10.0 / 3600, Burst: 10}
 
 // LimitGuest refuses a request that was sent too often from an address.
-func (s *Core) LimitGuest(c Caller) error {
-	allowance := s.guestLimits.Take(c.operation+" "+auth.Network(c.address).String(), guestRate, time.Now())
+func (s *Core) LimitGuest(c Caller) error { return s.LimitGuestTo(c, guestRate) }
+
+// LimitGuestTo is LimitGuest for an operation with a rate of its own.
+func (s *Core) LimitGuestTo(c Caller, rate auth.Rate) error {
+	allowance := s.guestLimits.Take(c.operation+" "+auth.Network(c.address).String(), rate, time.Now())
 	if allowance.OK {
 		return nil
 	}

@@ -26,19 +26,24 @@ func (a *Confirmation) Register(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&a.Yes, "yes", "y", false, "do not ask for confirmation")
 }
 
+// CanAsk reports whether somebody is at a terminal to answer.
+func (a *Confirmation) CanAsk() bool {
+	in, _ := a.Line.Stdin.(*os.File)
+	return in != nil && !a.Line.JSON && term.IsTerminal(int(in.Fd()))
+}
+
 // Confirmed reports whether to make a change that affects a number of links.
 func (a *Confirmation) Confirmed(links int, question string) (bool, error) {
-	in, _ := a.Line.Stdin.(*os.File)
 	switch {
 	case a.DryRun || links == 0:
 		return false, nil
 	case a.Yes:
 		return true, nil
-	case in == nil || a.Line.JSON || !term.IsTerminal(int(in.Fd())):
+	case !a.CanAsk():
 		return false, usage.New("nothing was changed; add --yes to make the change")
 	}
 	_, _ = fmt.Fprintf(a.Line.Stderr, "%s [y/N] ", question) // nothing to do if it fails
-	answer, err := bufio.NewReader(io.LimitReader(in, 1<<10)).ReadString('\n')
+	answer, err := bufio.NewReader(io.LimitReader(a.Line.Stdin, 1<<10)).ReadString('\n')
 	if err != nil && answer == "" {
 		a.Line.Say("")
 	}

@@ -232,6 +232,7 @@ func (e *editing) show(would *client.EditJob) error {
 		return err
 	}
 	e.Say("%s: %s would be changed, %s need no change", output.Printable(would.What), output.Count(would.Changed, "link"), output.Grouped(would.Unchanged))
+	e.printUnreached(would)
 	e.printProblems(would)
 	return nil
 }

@@ -138,7 +138,7 @@ visitor would get and why.`,
 			if err != nil {
 				return err
 			}
-			fields["url"] = args[0]
+			setDestination(c, fields, args[0])
 			if f.findOrMake {
 				fields["find_or_create"] = true
 			}
@@ -158,6 +158,21 @@ visitor would get and why.`,
 	usage.Complete(cmd, "slug", cobra.NoFileCompletions)
 	usage.Complete(cmd, "domain", c.CompleteDomains)
 	return cmd
+}
+
+// setDestination sets the URL of a new link. Of a text from an app's share button it takes the address, and the words
+// as the title unless there is one.
+func setDestination(c *command.Line, fields map[string]any, text string) {
+	address, title, isShared := link.CutShareText(text)
+	if !isShared {
+		fields["url"] = text
+		return
+	}
+	fields["url"] = address
+	if _, hasTitle := fields["title"]; !hasTitle {
+		fields["title"] = title
+	}
+	c.Say("suodi: took the address %s from the text", output.Printable(address))
 }
 
 func createLink(ctx context.Context, c *command.Line, fields map[string]any, change client.Change) error {
@@ -292,6 +307,7 @@ func showLink(c *command.Line, l *client.Link) error {
 
 func updateCommand(c *command.Line) *cobra.Command {
 	f := &linkFlags{cli: c}
+	confirm := &command.Confirmation{Line: c}
 	cmd := &cobra.Command{
 		Use: "update LINK", Short: "Change a link", Args: usage.Args("the link"),
 		Long: "Change the fields given as flags; the others stay the same. An empty value clears a field: --guard '' removes all guarded platforms, and --filter '' all filters. --not-after never removes the expiry.",
@@ -313,8 +329,15 @@ func updateCommand(c *command.Line) *cobra.Command {
 				if err := placeTimes(ctx, c, api, key.Domain, fields); err != nil {
 					return nil, nil, err
 				}
+				call := client.Call{Method: http.MethodPatch, Path: command.LinkPath(key), Change: f.Change(), Body: fields}
+				if err := confirmReach(ctx, confirm, api, call); err != nil {
+					return nil, nil, err
+				}
 				l := &client.Link{}
-				got, err := api.Do(ctx, client.Call{Method: http.MethodPatch, Path: command.LinkPath(key), Change: f.Change(), Body: fields}, l)
+				got, err := api.Do(ctx, call, l)
+				if err == nil && l.Reach != nil {
+					c.Say("suodi: warning: %s %s", l.Reach.Field, output.Printable(l.Reach.Text))
+				}
 				return l, got, err
 			})
 		},
@@ -322,6 +345,7 @@ func updateCommand(c *command.Line) *cobra.Command {
 	f.register(cmd)
 	usage.GroupFlags(cmd, flagGroups())
 	cmd.Flags().StringVar(&f.url, "url", "", "the link's new destination `URL`")
+	cmd.Flags().BoolVarP(&confirm.Yes, "yes", "y", false, "do not ask if some visitors would not get the change")
 	usage.Complete(cmd, "url", cobra.NoFileCompletions)
 	return cmd
 }

@@ -3,12 +3,17 @@ package links
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strconv"
 
+	"github.com/danielgtaylor/huma/v2"
+
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/links/linkhistory"
+	"suodi/control/feature/links/reach"
 	"suodi/control/protocol/link"
+	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 )
@@ -63,21 +68,40 @@ func (s *Service) ChangeLink(
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, route, key.String(), in.IfMatch, string(body))
 	request.Aliases = aliasesIn(body)
+	var warning *reach.Gap
 	outcome, err := s.ProposeUpdate(ctx, request, want, func() ([]*statepb.Operation, error) {
 		l, checker, err := s.ReadLink(ctx, key)
 		if err != nil {
 			return request.FenceEarlierAttempt(key, err)
 		}
 		old := *l
+		before := state.ToLink(state.FromLink(l), l.Revision) // A change may write into what old shares with l.
 		if err := change(l, checker); err != nil {
 			return nil, err
 		}
+		warning = reach.Check(before, l)
 		return append([]*statepb.Operation{linkhistory.NewVersion(l, &old, want)}, with...), nil
 	})
+	if errors.Is(err, endpoint.ErrDryRun) && warning != nil {
+		return nil, dryRunWith(warning)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return s.LinkChanged(ctx, request, key, outcome)
+	answer, err := s.LinkChanged(ctx, request, key, outcome)
+	if err == nil && warning != nil {
+		warning.Text = endpoint.ToReader(ctx, warning.Text)
+		answer.Body.Reach = warning
+		answer.Body.Warnings = append(answer.Body.Warnings, warning.Code)
+	}
+	return answer, err
+}
+
+// dryRunWith returns the answer to a dry run of a change that would be made, with a warning.
+func dryRunWith(warning *reach.Gap) error {
+	problem := endpoint.FromError(endpoint.ErrDryRun)
+	problem.Errors = []*huma.ErrorDetail{{Location: "body." + warning.Field, Message: warning.Text, Value: warning.Code}}
+	return problem
 }
 
 // aliasesIn returns the aliases that a request's body sets, if any.

@@ -10,22 +10,12 @@ import (
 	"suodi/control/state/catalog"
 )
 
-// guestDomain is a domain on which everybody may make links.
-type guestDomain struct {
-	Name    string `json:"name"`
-	BaseURL string `json:"base_url" doc:"Beginning of its short links."`
-}
-
-type listGuestDomainsOutput struct {
-	Body struct {
-		Domains []guestDomain `json:"domains" doc:"Sorted by name; empty: no domain is open to everybody."`
-	}
-}
-
 type createGuestLinkInput struct {
 	Body struct {
-		URL    string `json:"url" maxLength:"8192" doc:"The link's destination."`
-		Domain string `json:"domain,omitempty" maxLength:"253" doc:"Default: the first domain that is open to everybody."`
+		URL    string   `json:"url" maxLength:"8192" doc:"The link's destination."`
+		Domain string   `json:"domain,omitempty" maxLength:"253" doc:"Default: the first domain that is open to everybody."`
+		Guard  []string `json:"guard,omitempty" maxItems:"64" doc:"Ids of apps whose visitors get a page that says how to open the link in a browser."`
+		Allow  []string `json:"allow,omitempty" maxItems:"64" doc:"Ids of the only platforms that can open the link; empty = all."`
 	}
 }
 
@@ -34,6 +24,7 @@ type guestLink struct {
 	ShortURL string    `json:"short_url" doc:"URL that visitors open."`
 	URL      string    `json:"url" doc:"Destination URL."`
 	EndsAt   time.Time `json:"ends_at" doc:"When it stops working."`
+	QRCode   string    `json:"qr_code" doc:"Its QR code: a PNG picture as a data URL."`
 }
 
 func (s *Service) registerGuests(to *endpoint.Operations) {
@@ -48,6 +39,14 @@ func (s *Service) registerGuests(to *endpoint.Operations) {
 	create.Description = "Only on domains with guest_url. The link ends after 180 days. Each IP address can create ten links an hour."
 	create.DefaultStatus = http.StatusCreated
 	endpoint.Register(to, create, s.createGuestLink)
+	decode := endpoint.Operation(
+		"decode-guest-qr", "POST /v1/guests/qr/decode", "qr",
+		"Read the QR codes in a picture without signing in",
+	)
+	decode.Description = "Only if a domain has guest_url. Each IP address can send thirty pictures an hour."
+	decode.RequestBody = PictureBody("A PNG, JPEG, GIF or WebP picture of at most four million pixels.")
+	decode.MaxBodyBytes = endpoint.MaxBody
+	endpoint.Register(to, decode, s.decodeGuestQR)
 	report := endpoint.Operation(
 		"create-report", "POST /v1/reports", "links",
 		"Report a link, as a visitor",
@@ -75,7 +74,7 @@ func (s *Service) asGuest(ctx context.Context, name string) (context.Context, *c
 	}
 	domain, isOpen := guest.Domain(checker.View, name)
 	if !isOpen {
-		return nil, nil, endpoint.Problem(http.StatusForbidden, "guests cannot do this here; sign in first")
+		return nil, nil, closedToGuests()
 	}
 	caller := endpoint.CallerOf(ctx)
 	if err := s.LimitGuest(caller); err != nil {
@@ -85,17 +84,8 @@ func (s *Service) asGuest(ctx context.Context, name string) (context.Context, *c
 	return endpoint.WithCaller(ctx, visitor), checker.NewChecker(visitor.Grant()), nil
 }
 
-func (s *Service) listGuestDomains(ctx context.Context, _ *struct{}) (*listGuestDomainsOutput, error) {
-	checker, err := s.LocalChecker(ctx)
-	if err != nil {
-		return nil, err
-	}
-	out := &listGuestDomainsOutput{}
-	out.Body.Domains = []guestDomain{}
-	for _, name := range guest.Domains(checker.View) {
-		out.Body.Domains = append(out.Body.Domains, guestDomain{Name: string(name), BaseURL: checker.BaseURL(name)})
-	}
-	return out, nil
+func closedToGuests() error {
+	return endpoint.Problem(http.StatusForbidden, "guests cannot do this here; sign in first")
 }
 
 func (s *Service) createGuestLink(ctx context.Context, in *createGuestLinkInput) (*endpoint.Output[guestLink], error) {
@@ -118,7 +108,10 @@ func (s *Service) createGuestLink(ctx context.Context, in *createGuestLinkInput)
 	if isBlocked {
 		return nil, endpoint.InvalidField("url", destination, "is on a block list; links cannot point to it")
 	}
-	fields := catalog.LinkFields{URL: destination, Domain: checker.Grant.Domains[0], NotAfter: guest.Life}
+	fields := catalog.LinkFields{
+		URL: destination, Domain: checker.Grant.Domains[0], NotAfter: guest.Life,
+		Guard: in.Body.Guard, Allow: in.Body.Allow,
+	}
 	request := endpoint.NewRequest(endpoint.WriteInput{}, http.StatusCreated)
 	outcome, err := s.createWith(ctx, request, checker, &NewLink{LinkFields: fields})
 	if err != nil {
@@ -126,5 +119,9 @@ func (s *Service) createGuestLink(ctx context.Context, in *createGuestLinkInput)
 	}
 	created := showOutcome(checker.View, outcome)
 	body := guestLink{ShortURL: created.ShortURL, URL: created.URL, EndsAt: *created.NotAfter}
+	body.QRCode, err = codeAsDataURL(created.ShortURL)
+	if err != nil {
+		return nil, err
+	}
 	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusCreated}, body), nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/links/listing"
+	"suodi/control/feature/links/reach"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
@@ -25,7 +26,8 @@ type LinkBody struct {
 	Dead          *deadBody   `json:"dead,omitempty" doc:"Only when links are read or listed: present if the domain has check_destinations, and several checks in a row found that the destination no longer exists. The link still redirects."`
 	Clicks        *linkClicks `json:"clicks,omitempty" doc:"Only when links or uses of kits are listed: clicks in the last 30 days, under all of the link's slugs."`
 	MixedHosts    bool        `json:"mixed_script" doc:"Whether the destination's host mixes scripts in one word, and so may imitate another."`
-	Warnings      []string    `json:"warnings" doc:"Why the destination's host is suspicious: mixed_script (it mixes scripts in one word) or look_alike (it has letters that look like other letters)."`
+	Warnings      []string    `json:"warnings" doc:"Why the destination's host is suspicious: mixed_script (it mixes scripts in one word) or look_alike (it has letters that look like other letters). In the response to a change also reaches_nobody or reaches_some: see reach."`
+	Reach         *reach.Gap  `json:"reach,omitempty" doc:"Only in the response to a change: present if visitors, or some of them, will go where they went before. With Suodi-Dry-Run, the same is in the problem's errors."`
 	LooksLike     string      `json:"looks_like,omitempty" doc:"Registered domain or well-known host that the destination's host could be mistaken for."`
 }
 

@@ -226,12 +226,16 @@ func (s *Service) placementsQR(ctx context.Context, in *placementsInput) (*huma.
 }
 
 func (s *Service) decodeQR(ctx context.Context, in *decodeQRInput) (*decodeQROutput, error) {
+	return s.readCodes(ctx, in.RawBody, qr.Limits{})
+}
+
+func (s *Service) readCodes(ctx context.Context, picture []byte, limits qr.Limits) (*decodeQROutput, error) {
 	done, err := s.TakePicture(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	codes, err := qr.Decode(ctx, bytes.NewReader(in.RawBody), qr.Limits{})
+	codes, err := qr.Decode(ctx, bytes.NewReader(picture), limits)
 	if err != nil {
 		return nil, qrProblem("body", err)
 	}

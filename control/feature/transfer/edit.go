@@ -181,6 +181,11 @@ func (s *Service) answerEdit(ctx context.Context, request *endpoint.Request, edi
 		return nil, err
 	}
 	body.Changes = edited.First
+	body.ReachesNobody, body.ReachesSome = edited.Unreached.Nobody, edited.Unreached.Some
+	for _, warning := range edited.Unreached.First {
+		warning.Text = endpoint.ToReader(ctx, warning.Text)
+		body.Warnings = append(body.Warnings, warning)
+	}
 	if edited.DryRun {
 		body.AsOf = edited.Looked.String()
 		return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, body), nil

@@ -37,6 +37,10 @@ type editJob struct {
 	StartedAt time.Time         `json:"started_at"`
 	UpdatedAt time.Time         `json:"updated_at"`
 	StartedBy string            `json:"started_by" doc:"Id of the token that started it."`
+
+	ReachesNobody uint64             `json:"reaches_nobody,omitempty" doc:"Only in the response to the edit or its dry run: number of changed links whose visitors all go where they went, because of a split, a page or groups."`
+	ReachesSome   uint64             `json:"reaches_some,omitempty" doc:"Likewise, the number of changed links of which some visitors go where they went."`
+	Warnings      []bulk.LinkWarning `json:"warnings,omitempty" doc:"The first 20 of those links, and why."`
 }
 
 type listEditsOutput struct {

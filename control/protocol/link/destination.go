@@ -13,6 +13,9 @@ import (
 // MaxURL is the length of the longest destination in bytes, in canonical form.
 const MaxURL = 8192
 
+// shorterURL is the hint for a longer one. The canonical form has a byte for each character.
+const shorterURL = "use an address of at most 8192 characters"
+
 // forbiddenSchemes run code in the page or browser that follows them, read local
 // files, control the browser itself or start any app with any data; no
 // administrator can enable them.
@@ -34,6 +37,12 @@ type DestinationPolicy struct {
 	FoldCase bool
 
 	placeholders bool // keep "%s": see Placeholder
+}
+
+// allows reports whether a scheme is that of the web, or enabled.
+func (p DestinationPolicy) allows(scheme string) bool {
+	isIt := func(other string) bool { return strings.EqualFold(other, scheme) }
+	return isIt("https") || isIt("http") || slices.ContainsFunc(p.Schemes, isIt)
 }
 
 // Destination is where a link leads.
@@ -77,6 +86,11 @@ func ParseDestination(raw string, policy DestinationPolicy) (Destination, error)
 
 func parseDestination(raw string, policy DestinationPolicy) (Destination, *FieldError) {
 	s := strings.TrimSpace(raw)
+	if !policy.allows(s[:schemeLen(s)]) {
+		if err := refuseShareText(s); err != nil {
+			return Destination{}, err
+		}
+	}
 	if err := checkURLText(s); err != nil {
 		return Destination{}, err
 	}
@@ -90,13 +104,13 @@ func parseDestination(raw string, policy DestinationPolicy) (Destination, *Field
 		d, err = parseWeb(s, scheme, rest, policy)
 	case slices.Contains(forbiddenSchemes, scheme):
 		return Destination{}, refuseURL(s, fmt.Sprintf("has the scheme %s:, which links cannot use", scheme), "use https://")
-	case slices.ContainsFunc(policy.Schemes, func(enabled string) bool { return strings.EqualFold(enabled, scheme) }):
+	case policy.allows(scheme):
 		d, err = parseApp(s, scheme, rest)
 	default:
 		return Destination{}, refuseScheme(s, scheme, rest)
 	}
 	if err == nil && len(d.URL) > MaxURL {
-		err = refuseURL(s, fmt.Sprintf("is %d bytes long when encoded", len(d.URL)), fmt.Sprintf("use at most %d bytes", MaxURL))
+		err = refuseURL(s, "is too long once its special characters are encoded", shorterURL)
 	}
 	if err != nil {
 		return Destination{}, err
@@ -110,7 +124,7 @@ func checkURLText(s string) *FieldError {
 	case s == "":
 		return refuseURL(s, "is missing", "specify an address that begins with https:// or http://")
 	case len(s) > MaxURL:
-		return refuseURL(s, fmt.Sprintf("is %d bytes long", len(s)), fmt.Sprintf("use at most %d bytes", MaxURL))
+		return refuseURL(s, "is too long", shorterURL)
 	case !utf8.ValidString(s):
 		return refuseURL(s, "is not valid UTF-8", "percent-encode bytes of other encodings, like %D6%D0")
 	case strings.Contains(s, `\`):
@@ -157,8 +171,8 @@ func refuseScheme(s, scheme, rest string) *FieldError {
 	if rest != "" && rest[0] >= '0' && rest[0] <= '9' && (scheme == "localhost" || strings.Contains(scheme, ".")) {
 		return refuseURL(s, "has no scheme", shorten("write https://"+withoutUserinfo(s)))
 	}
-	return refuseURL(s, fmt.Sprintf("has the scheme %s:, which is not enabled", scheme),
-		"use https://, or have an administrator add the scheme to the domain's app_schemes")
+	return refuseURL(s, fmt.Sprintf("begins with %s:, not with https://", scheme),
+		"correct it, or, if it opens an app, have an administrator add it to the domain's app_schemes")
 }
 
 // parseWeb parses what follows "http:" or "https:".

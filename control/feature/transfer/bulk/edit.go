@@ -100,8 +100,9 @@ type Edit struct {
 // Edited is the result of an edit.
 type Edited struct {
 	*Job
-	Looked link.Revision // the revision at which the edit began
-	First  []EditedLink  // for a dry run: the first links that would change
+	Looked    link.Revision // the revision at which the edit began
+	First     []EditedLink  // for a dry run: the first links that would change
+	Unreached Unreached
 }
 
 // EditedLink is a link that an edit changes.

@@ -29,9 +29,10 @@ type editRun struct {
 	each eachEdited
 	asOf link.Revision
 
-	row     uint64 // number of the last one
-	looked  link.Revision
-	changes []EditedLink
+	row       uint64 // number of the last one
+	looked    link.Revision
+	changes   []EditedLink
+	unreached Unreached
 }
 
 // edited is a link with its new version.
@@ -72,7 +73,7 @@ func (j *Jobs) runEdit(ctx context.Context, in *Edit, each eachEdited) (*Edited,
 			return nil, err
 		}
 	}
-	return &Edited{Job: e.current(), Looked: e.looked, First: e.changes}, nil
+	return &Edited{Job: e.current(), Looked: e.looked, First: e.changes, Unreached: e.unreached}, nil
 }
 
 // finish records how the edit ended, given what editing the links returned, and returns
@@ -146,6 +147,9 @@ func (e *editRun) nextLinks(ctx context.Context, after link.Key) (op *statepb.Im
 			}
 			last = one.key
 			e.row++
+			if row != nil && !one.skip && one.is != nil {
+				e.unreached.add(one.was, one.is)
+			}
 			if e.dry {
 				e.count(one, row)
 			} else {

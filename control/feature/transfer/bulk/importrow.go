@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"suodi/control/feature/links/reach"
 	"suodi/control/feature/transfer/exchange"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
@@ -147,14 +148,16 @@ func (m *importRun) keepClicks(ctx context.Context, rows []*row) error {
 
 // checkAll checks rows that have every field. It looks up existing links only for rows that would
 // be refused, as a link may keep values that it already has, and for those with a password whose
-// hash the file lacks, or a partly used quota.
+// hash the file lacks, a partly used quota, or a destination that not all visitors get.
 func (m *importRun) checkAll(ctx context.Context, rows []*row) error {
 	var refused []*row
 	for _, row := range rows {
 		if row.Err != nil {
 			continue
 		}
-		if row.refusal = m.check(&row.Link, nil); row.refusal != nil || row.NeedsPassword() || row.TellsVisitsLeft() {
+		row.refusal = m.check(&row.Link, nil)
+		mayMissVisitors := m.conflict == statepb.Conflict_CONFLICT_UPDATE && reach.HasDetours(&row.Link)
+		if row.refusal != nil || row.NeedsPassword() || row.TellsVisitsLeft() || mayMissVisitors {
 			m.parse(row) // again, because the check has changed it
 			refused = append(refused, row)
 		}
@@ -216,6 +219,13 @@ func (m *importRun) add(op *statepb.ImportLinks, row *row, version uint32, hosts
 		op.Notes = append(op.Notes, &statepb.RowNote{
 			Row: row.Number, Slug: shortened(string(row.Link.Slug)), Field: shortened(loss.Field), Text: shortened(loss.Text),
 		})
+	}
+	if row.old != nil && m.conflict == statepb.Conflict_CONFLICT_UPDATE {
+		if warning := reach.Check(row.old, &row.Link); warning != nil {
+			op.Notes = append(op.Notes, &statepb.RowNote{
+				Row: row.Number, Slug: shortened(string(row.Link.Slug)), Field: warning.Field, Text: warning.Text,
+			})
+		}
 	}
 	catalog.EachAddress(&row.Link, func(field, url string) {
 		if url == "" {

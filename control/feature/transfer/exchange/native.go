@@ -23,6 +23,7 @@ type nativeLink struct {
 	MixedScript bool   `json:"mixed_script,omitempty"`
 	Warnings    any    `json:"warnings,omitempty"`
 	LooksLike   any    `json:"looks_like,omitempty"`
+	Reach       any    `json:"reach,omitempty"`
 	Dead        any    `json:"dead,omitempty"`
 	// VisitsLeft is the unused part of the link's quota in the exporting cluster,
 	// if visits were used.
