@@ -22,13 +22,16 @@ func deriveSlug(destination string) (link.Slug, error) {
 	return link.GenerateSlug(io.Reader(rand.NewChaCha8(sha256.Sum256([]byte(destination)))), derivedLength)
 }
 
-// setSite resolves relative destinations against the site.
+// setSite resolves relative destinations against the site, and completes those that people wrote without https://.
 func (r *Reader) setSite(l *link.Link) error {
 	for _, destination := range []struct {
 		field string
 		url   *string
 	}{{"url", &l.URL}, {"fallback_url", &l.FallbackURL}} {
 		*destination.url = narrowScheme(*destination.url)
+		if r.format.isTable() && bareHost.MatchString(*destination.url) {
+			*destination.url = "https://" + *destination.url
+		}
 		relative := *destination.url
 		if strings.Count(relative, "://") > 1 && several.MatchString(relative) {
 			return link.Refuse(destination.field, relative, "has several addresses", "keep one; if the space belongs to the address, write it as %20")
@@ -47,6 +50,10 @@ func (r *Reader) setSite(l *link.Link) error {
 	}
 	return nil
 }
+
+// bareHost matches an address without its scheme. A name without www, a path or a common ending could be a file's.
+var bareHost = regexp.MustCompile(
+	`(?i)^(?:www\.[\pL\d.-]+(?:[/?#]|$)|(?:[\pL\d-]+\.)+(?:\pL{2,}(?::\d+)?/|(?:com|org|net|cn)$))`)
 
 // several matches the beginning of a second address.
 var several = regexp.MustCompile(`[\s\x{a0}\x{3000}，、；][a-zA-Z][a-zA-Z0-9+.-]*://`)

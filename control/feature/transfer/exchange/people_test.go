@@ -403,6 +403,19 @@ func TestWorkbookDates(t *testing.T) {
 	}
 }
 
+func TestDestinationsWithoutScheme(t *testing.T) {
+	t.Parallel()
+	for cell, want := range map[string]string{
+		"shop.example/tea": "https://shop.example/tea", "www.example.de": "https://www.example.de",
+		"example.com": "https://example.com", "menu.pdf": "menu.pdf", "tel:12345": "tel:12345",
+	} {
+		rows, _ := read(t, strings.NewReader("slug,url\ntea,"+cell+"\n"), exchange.Options{})
+		if len(rows) != 1 || rows[0].Link.URL != want {
+			t.Errorf("%s: got %+v, want %s", cell, rows, want)
+		}
+	}
+}
+
 // TestSite checks that relative destinations need a site.
 func TestSite(t *testing.T) {
 	t.Parallel()
