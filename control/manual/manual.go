@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"golang.org/x/text/language"
 )
 
 const (
@@ -52,7 +54,8 @@ func (m *Manual) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	status := http.StatusOK
 	name = strings.TrimSuffix(name, ".md")
 	if name == "" {
-		name = index
+		name = indexFor(r.Header.Get("Accept-Language"))
+		w.Header().Add("Vary", "Accept-Language")
 	}
 	source, err := fs.ReadFile(m.pages, name+".md")
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrInvalid) {
@@ -68,6 +71,20 @@ func (m *Manual) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	respond(w, status, "text/html; charset=utf-8", document)
+}
+
+// indexFor returns the index in Chinese for a browser that prefers it to English. /manual/index is always English.
+func indexFor(acceptLanguage string) string {
+	tags, _, _ := language.ParseAcceptLanguage(acceptLanguage) // A broken header has no preferences.
+	for _, tag := range tags {
+		switch base, _ := tag.Base(); base.String() {
+		case "zh":
+			return index + ".zh"
+		case "en":
+			return index
+		}
+	}
+	return index
 }
 
 const missingPage = `# There is no such page

@@ -60,6 +60,23 @@ func TestAddresses(t *testing.T) {
 	}
 }
 
+func TestIndexSpeaksTheBrowsersLanguage(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ path, accepted, want string }{
+		{"/manual", "zh-CN,zh;q=0.9,en;q=0.8", "zh-CN"},
+		{"/manual", "de,en;q=0.8,zh;q=0.5", "en"},
+		{"/manual/index", "zh-CN", "en"},
+	} {
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, c.path, nil)
+		request.Header.Set("Accept-Language", c.accepted)
+		answer := httptest.NewRecorder()
+		manual.New(nil).ServeHTTP(answer, request)
+		if !strings.Contains(answer.Body.String(), `<html lang="`+c.want+`">`) {
+			t.Errorf("%s for %s is not in %s", c.path, c.accepted, c.want)
+		}
+	}
+}
+
 func TestMarkdown(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, source, want, unwanted string }{
