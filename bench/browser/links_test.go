@@ -84,6 +84,7 @@ func manage(t *testing.T, s *system, p *page) {
 		t.Errorf("it is %v", state())
 	}
 	if !p.narrow { // another notification keeps the undo button
+		p.click("the page's menu", `document.querySelector('main header .menu button')`)
 		p.press("Copy as command|复制成命令行命令")
 		p.sees("Copied|已复制")
 	}

@@ -23,6 +23,9 @@ func newLink(t *testing.T, s *system, p *page) {
 	p.fill("URL|网址", "shop.example.com/2027/spring/new-tea?from=poster")
 	p.fill("Custom ending|短链后缀", slug)
 	p.sees("available|可以用")
+	if p.look.language == "en" {
+		p.press("Ask visitors to use a browser")
+	}
 	p.press("WeChat|微信")
 	p.holds("new-" + p.name)
 	p.press("Create|创建")

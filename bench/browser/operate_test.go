@@ -228,7 +228,7 @@ func operate(t *testing.T, _ *system, p *page) {
 	p.holds("settings-" + p.name)
 	for _, part := range []string{"webhooks", "blocklists", "templates"} {
 		p.goTo("/settings/" + part)
-		p.press("Add a webhook|添加通知|Add a block list|添加黑名单|Add a template|添加模板")
+		p.press("Add a webhook|添加通知|Add a block list|添加黑名单|Add a template|添加常用设置")
 		p.holds(part + "-" + p.name)
 	}
 
@@ -251,7 +251,7 @@ func operate(t *testing.T, _ *system, p *page) {
 	p.signIn(reader)
 	p.sees("Links|短链")
 	p.misses("Rules|规则")
-	p.misses("Fleet|节点")
+	p.misses("Servers|节点")
 	p.misses("Settings|设置")
 	p.goTo("/rules")
 	p.sees("This token is not allowed to do that|这个令牌没有这项权限")

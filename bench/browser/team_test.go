@@ -182,7 +182,7 @@ func guests(s *system, owner, guest *page) {
 	guest.press("创建")
 	guest.sees("前有效")
 	guest.holds("guest-made-" + guest.name)
-	short := guest.value(`document.querySelector('h1 a').href`)
+	short := guest.value(`document.querySelector('h2 a').href`)
 	s.leads(short, people, "https://shop.example.com/guest")
 	guest.run(navigate(short + "+"))
 	guest.holds("guest-preview-" + guest.name)

@@ -42,7 +42,7 @@
 {:else if invited}
 	<Lazy load={() => import('./pages/signin/Join.svelte')} />
 {:else if asGuest}
-	<Lazy load={() => import('./pages/signin/Guest.svelte')} />
+	<Lazy load={() => import('./pages/new/guest/Guest.svelte')} />
 {:else if reports}
 	<Lazy load={() => import('./pages/signin/Report.svelte')} />
 {:else if shared}

@@ -20,6 +20,10 @@ const watch: Middleware = {
 		request.headers.set('Accept-Language', language.code === 'zh' ? 'zh-CN' : 'en');
 	},
 	onResponse({ response, request }) {
+		if (response.status >= 502 && !response.headers.get('Content-Type')?.includes('json')) {
+			network.failed(); // Only a proxy has answered.
+			return;
+		}
 		network.answered();
 		const shown =
 			response.headers.has('Suodi-Example') ||

@@ -1,4 +1,5 @@
 // Error messages for users.
+import { network } from '../app/network.svelte';
 import { session } from '../app/session.svelte';
 import { common } from '../text/common';
 import type { Problem } from './client';
@@ -10,14 +11,15 @@ const unconfirmed = 'urn:suodi:problem:needs-confirmation';
 /** A message as a sentence of its own. */
 export const sentence = (text: string): string => text.replace(/^[a-z]/, (first) => first.toUpperCase());
 
-/** The message for a failed request: for the API's problem, or for what fetch threw. */
+/** The message for a failed request: for the API's problem, or for what fetch threw. Keep the error and not
+ * its message, which changes when the server or the session is back. */
 export function errorMessage(error: unknown): string {
 	const problem = error as Problem | undefined;
 	if (problem?.type === outcomeUnknown) {
 		return common().unknownOutcome;
 	}
 	if (problem?.status === 401) {
-		return common().signedOut;
+		return session.resumed && !session.expired ? common().signedInAgain : common().signedOut;
 	}
 	if (problem?.status === 403) {
 		return session.me?.kind === 'user'
@@ -27,7 +29,7 @@ export function errorMessage(error: unknown): string {
 	if (problem?.status === 412) {
 		return common().changed;
 	}
-	return sentence(problem?.detail ?? common().unreachable);
+	return sentence(problem?.detail ?? (network.recovered ? common().reachable : common().unreachable));
 }
 
 /** Whether the request may have been applied without a response. Only requests with an idempotency

@@ -20,7 +20,7 @@
 	<button type="button" onclick={() => language.choose(language.code === 'zh' ? 'en' : 'zh')}>
 		<span lang={language.code === 'zh' ? 'en' : 'zh-CN'}>{language.code === 'zh' ? 'English' : '中文'}</span>
 	</button>
-	<a href={language.code === 'zh' ? '/manual/index.zh' : '/manual'} target="_blank">{common().help}</a>
+	<a href={language.code === 'zh' ? '/manual/index.zh' : '/manual/index'} target="_blank">{common().help}</a>
 	<a href="/docs" target="_blank">API</a>
 	<button type="button" onclick={() => void session.signOut()}>{common().signOut}</button>
 </Menu>

@@ -22,7 +22,7 @@
 {:then loaded}
 	<loaded.default {...rest as unknown as Props} />
 {:catch}
-	<Empty whole={!within} title={common().unreachable}>
+	<Empty whole={!within} title={network.recovered ? common().reachable : common().unreachable}>
 		<Button onclick={() => location.reload()}>{common().again}</Button>
 	</Empty>
 {/await}

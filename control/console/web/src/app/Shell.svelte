@@ -1,5 +1,6 @@
 <script lang="ts">
 	import { common } from '../text/common';
+	import { language } from '../text/language.svelte';
 	import { untrack } from 'svelte';
 	import { api } from '../api/client';
 	import { settle } from '../api/settle';
@@ -31,6 +32,7 @@
 				page.name &&
 				mayUse(page) &&
 				(page.name !== 'today' || groups) &&
+				(page.name !== 'groups' || groups || language.code === 'zh' || route.path.startsWith(page.path)) &&
 				(page.name !== 'customers' || session.me?.has_customers),
 		),
 		...admin.slice(0, 1).map((page): Page => ({ ...page, name: 'admin', icon: 'settings' })),
@@ -53,7 +55,9 @@
 	const part = $derived(admin.find((page) => route.path.startsWith(page.path)));
 	/** The navigation entry that the page belongs to, if any. */
 	const section = $derived(
-		here?.page.name ?? (part ? 'admin' : pages.find((p) => p.name && route.path.startsWith(p.path))?.name),
+		here?.page.name ??
+			here?.page.under ??
+			(part ? 'admin' : pages.find((p) => p.name && route.path.startsWith(p.path))?.name),
 	);
 
 	$effect(() => {

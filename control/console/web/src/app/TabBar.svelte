@@ -2,13 +2,17 @@
 	import { names, type Page } from '../pages/pages';
 	import Icon from '../parts/Icon.svelte';
 	import { common } from '../text/common';
+	import { words } from '../text/language.svelte';
 
 	let { pages, section }: { pages: Page[]; section: string | undefined } = $props();
 
-	/** Entries beside "More". */
-	const fit = 4;
-	const first = $derived(pages.length <= fit + 1 ? pages : pages.slice(0, fit));
-	const rest = $derived(pages.slice(first.length));
+	/** The entries beside "More". They are always the same, so that what appears later takes no entry's place. */
+	const tabs = words({
+		en: ['today', 'new', 'links', 'results', 'campaigns'],
+		zh: ['today', 'new', 'links', 'groups', 'results'],
+	});
+	const first = $derived(pages.filter((page) => tabs().includes(page.name ?? '')));
+	const rest = $derived(pages.filter((page) => !first.includes(page)));
 	let open = $state(false);
 	let bar: HTMLElement;
 </script>

@@ -5,6 +5,8 @@ const retryInterval = 3000;
 
 class Network {
 	offline: boolean = $state(false);
+	/** The server could not be reached, and now can. */
+	recovered: boolean = $state(false);
 	private timer: ReturnType<typeof setTimeout> | undefined;
 	private waiting: (() => void)[] = [];
 
@@ -17,6 +19,7 @@ class Network {
 	}
 
 	answered(): void {
+		this.recovered ||= this.offline;
 		this.offline = false;
 		clearTimeout(this.timer);
 		for (const done of this.waiting.splice(0)) {
@@ -43,6 +46,7 @@ class Network {
 
 	failed(): void {
 		this.offline = true;
+		this.recovered = false;
 		clearTimeout(this.timer);
 		this.timer = setTimeout(() => void this.look(), retryInterval);
 	}

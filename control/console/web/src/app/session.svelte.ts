@@ -42,6 +42,8 @@ class Session {
 	me: Me | null | undefined = $state.raw(undefined);
 	/** The session ended while the console was open: users sign in again without losing what they typed. */
 	expired: boolean = $state(false);
+	/** They have done so. */
+	resumed: boolean = $state(false);
 	/** The server has not been able to say who is signed in. */
 	waiting: boolean = $state(false);
 	/** Signed in with a code, this browser waits until that is confirmed where the code was made. */
@@ -158,6 +160,7 @@ class Session {
 		}
 		this.me = data;
 		this.keep();
+		this.resumed = this.expired;
 		this.expired = false;
 		return undefined;
 	}

@@ -9,7 +9,7 @@
 	 * may make links only in several of them. */
 	let { value = $bindable(), space = $bindable('') }: { value: string; space?: string } = $props();
 
-	const w = words({ en: { domain: 'Domain', space: 'Space' }, zh: { domain: '域名', space: '空间' } });
+	const w = words({ en: { domain: 'Domain', space: 'Space' }, zh: { domain: '域名', space: '空间（门店或客户）' } });
 
 	const only = session.onlySpaces.length > 1 ? session.onlySpaces : [];
 

@@ -30,6 +30,12 @@
 			'feishu',
 		],
 	});
+
+	/** The platforms that most links are limited to. */
+	export const popularPlatforms = words({
+		en: ['ios', 'android', 'desktop', 'browser', 'wechat'],
+		zh: ['wechat', 'ios', 'android', 'harmonyos', 'browser'],
+	});
 </script>
 
 <script lang="ts">

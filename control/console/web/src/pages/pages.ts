@@ -14,6 +14,8 @@ export interface Page {
 	/** For pages with an entry in the navigation. */
 	name?: keyof ReturnType<typeof names>;
 	icon?: IconName;
+	/** The entry that a page without one belongs to, if its path does not say so. */
+	under?: keyof ReturnType<typeof names>;
 	/** For the pages of the administration, which share an entry. */
 	part?: keyof ReturnType<typeof parts>;
 }
@@ -24,6 +26,7 @@ export const names = words({
 		new: 'New',
 		links: 'Links',
 		groups: 'Groups',
+		campaigns: 'Campaigns',
 		results: 'Results',
 		customers: 'Customers',
 		admin: 'Administration',
@@ -33,6 +36,7 @@ export const names = words({
 		new: '新建',
 		links: '短链',
 		groups: '群活码',
+		campaigns: '活动',
 		results: '数据',
 		customers: '客户',
 		admin: '管理',
@@ -40,7 +44,7 @@ export const names = words({
 });
 
 export const parts = words({
-	en: { settings: 'Settings', rules: 'Rules', fleet: 'Fleet' },
+	en: { settings: 'Settings', rules: 'Rules', fleet: 'Servers' },
 	zh: { settings: '设置', rules: '规则', fleet: '节点' },
 });
 
@@ -68,6 +72,13 @@ export const pages: Page[] = [
 		icon: 'chart',
 	},
 	{
+		path: '/campaigns',
+		may: ['list-campaigns'],
+		load: () => import('./results/Campaigns.svelte'),
+		name: 'campaigns',
+		icon: 'flag',
+	},
+	{
 		path: '/customers',
 		may: ['get-tiers'],
 		load: () => import('./customers/Customers.svelte'),
@@ -76,7 +87,12 @@ export const pages: Page[] = [
 	},
 	{ path: '/customers/partners', may: ['list-partners'], load: () => import('./customers/Partners.svelte') },
 	{ path: '/customers/partners/:name', may: ['list-partners'], load: () => import('./customers/Partners.svelte') },
-	{ path: '/results/:name', may: ['get-results'], load: () => import('./results/Results.svelte') },
+	{
+		path: '/results/:name',
+		may: ['get-results'],
+		load: () => import('./results/Results.svelte'),
+		under: 'campaigns',
+	},
 	{ path: '/numbers', may: ['get-results'], load: () => import('./results/Results.svelte') },
 	{ path: '/numbers/missing', may: ['get-click-totals'], load: () => import('./numbers/Missing.svelte') },
 	{ path: '/account', may: [], load: () => import('./account/Account.svelte') },

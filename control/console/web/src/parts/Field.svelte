@@ -37,7 +37,7 @@
 		min?: string;
 		list?: string;
 		maxlength?: number;
-		oninput?: () => void;
+		oninput?: (event: Event) => void;
 		onpaste?: (event: ClipboardEvent) => void;
 		onkeydown?: (event: KeyboardEvent) => void;
 		/** Buttons within the field, after the value. */

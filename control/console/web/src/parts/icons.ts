@@ -17,6 +17,7 @@ export const icons = {
 	picture: 'M3.5 4h13v12h-13zM4 14l4-4 3 3 2-2 3.5 3.5M7.2 7.8h.01',
 	scan: 'M4 7V4h3M13 4h3v3M16 13v3h-3M7 16H4v-3M6.5 10h7',
 	tag: 'M4 4h6l6.5 6.5-6 6L4 10zM7 7h.01',
+	flag: 'M5 17V3.5M5 4h10l-2.500 3.500L15 11H5',
 	clock: 'M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM10 6v4l2.5 2',
 	pause: 'M7.5 5v10M12.5 5v10',
 	right: 'M4 10h12m-4-4 4 4-4 4',

@@ -14,7 +14,7 @@
 	type Session = Schemas['SessionBody'];
 
 	let sessions: Session[] = $state.raw([]);
-	let error: string | undefined = $state();
+	let error: unknown = $state.raw();
 	const person = $derived(session.me?.kind === 'user');
 
 	$effect(() => void read());
@@ -24,7 +24,7 @@
 		// Admins get everybody's.
 		const own = result.data?.sessions?.filter((one) => !one.waits && (!person || one.user === session.me?.id));
 		sessions = own?.reverse() ?? sessions;
-		error = result.data ? undefined : errorMessage(result.error);
+		error = result.error;
 	}
 
 	async function end(one: Session) {
@@ -46,7 +46,7 @@
 			toasts.show(done);
 			await read();
 		}
-		error = wrong ? errorMessage(wrong) : error;
+		error = wrong ?? error;
 	}
 
 	const about = (one: Session): string =>
@@ -62,7 +62,7 @@
 
 <svelte:element this={person ? 'h2' : 'h1'}>{w().sessions}</svelte:element>
 {#if !person}<p class="soft">{w().ofToken}</p>{/if}
-{#if error}<Note kind="bad">{error}</Note>{/if}
+{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 <ul>
 	{#each sessions as one (one.id)}
 		<li>

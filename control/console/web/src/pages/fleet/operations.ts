@@ -1,7 +1,8 @@
 // Names of the operations in the audit log. The log has the API's ids, such as delete-domain-file,
 // and summaries of changes in English.
+import { fieldName } from '../../subjects/link/fields';
 import { escapeControls } from '../../text/format';
-import { language } from '../../text/language.svelte';
+import { language, words } from '../../text/language.svelte';
 
 const verbs: Record<string, string> = {
 	accept: '接受',
@@ -101,7 +102,7 @@ const things: Record<string, string> = {
 	me: '自己的资料',
 	'session-code': '登录码',
 	signer: '签名密钥',
-	template: '模板',
+	template: '常用设置',
 	token: '令牌',
 	trash: '回收站',
 	'trash-retention': '回收站期限',
@@ -123,9 +124,50 @@ export function operationName(id: string): string {
 	return language.code === 'zh' && does && what !== undefined ? does + what : escapeControls(id).replaceAll('-', ' ');
 }
 
+/** Names of what is stored with links, domains and users, beyond the fields of links. */
+const storedNames = words<Record<string, string>>({
+	en: {
+		password_hash: 'Password',
+		base_url: 'Address of short links',
+		page_name: 'Name on pages',
+		not_found_url: 'Destination of unknown links',
+		root_url: 'Destination of the domain itself',
+		guest_url: 'Links without signing in',
+		fold_case: 'Ignore case',
+	},
+	zh: {
+		password_hash: '密码',
+		base_url: '短链的网址',
+		page_name: '页面上的名称',
+		not_found_url: '短链不存在时跳转',
+		root_url: '直接打开域名时跳转',
+		guest_url: '不登录也能新建',
+		fold_case: '不区分大小写',
+		footer_text: '页脚文字',
+		footer_url: '页脚链接',
+		logo_color: '标志颜色',
+		time_zone: '时区',
+		check_destinations: '检查目标网址',
+		name: '名称',
+		address: '邮箱',
+		language: '语言',
+		roles: '角色',
+	},
+});
+
+/** Says one part of a summary: a field by its label, or a phrase. */
+function describe(part: string): string {
+	if (language.code === 'zh' && (sums[part] || part.startsWith('to '))) {
+		return sums[part] ?? part.replace('to ', '指向 ');
+	}
+	return /^[a-z_]+$/.test(part) ? (storedNames()[part] ?? fieldName(part).replaceAll('_', ' ')) : part;
+}
+
 /** A summary such as "url, tags; to shop.example.com". */
 export const sumUp = (summary: string): string =>
-	summary
-		.split(/(, |; )/)
-		.map((part) => escapeControls(language.code === 'zh' ? (sums[part] ?? part.replace(/^to /, '指向 ')) : part))
-		.join('');
+	escapeControls(
+		summary
+			.split(/(, |; )/)
+			.map(describe)
+			.join(''),
+	);

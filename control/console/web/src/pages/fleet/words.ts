@@ -3,7 +3,7 @@ import { words } from '../../text/language.svelte';
 
 export const fleetWords = words({
 	en: {
-		title: 'Fleet',
+		title: 'Servers',
 		audit: 'Audit log',
 		manual: 'The manual says how to fix this.',
 		live: 'live',

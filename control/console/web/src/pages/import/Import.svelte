@@ -120,7 +120,7 @@
 				onmatch={matchColumn}
 			/>
 		{/if}
-		<Outcome {report} imported={!!job.result} />
+		<Outcome {report} imported={!!job.result} conflict={choice.conflict} />
 		<RowMessages one={report} file={job.file.name} title={w().bad} />
 	{/if}
 

@@ -2,15 +2,18 @@
 	import { sentence } from '../../api/problem';
 	import { escapeControls, number } from '../../text/format';
 	import { outcomes } from './counts';
-	import type { Import } from './job.svelte';
+	import type { Choice, Import } from './job.svelte';
 	import { importWords as w } from './words';
 
 	/** What becomes of the rows, or has become of them: their counts, and the first few. */
 	interface Props {
 		report: Import;
 		imported: boolean;
+		conflict: Choice['conflict'];
 	}
-	let { report, imported }: Props = $props();
+	let { report, imported, conflict }: Props = $props();
+
+	const names = $derived(imported ? w() : { ...w(), updated: w().willUpdate, skipped: w().willSkip });
 </script>
 
 <section>
@@ -19,7 +22,7 @@
 		{#each outcomes as outcome (outcome)}
 			{#if report[outcome] || outcome === 'created'}
 				<div class={outcome}>
-					<dt>{w()[outcome]}</dt>
+					<dt>{names[outcome]}</dt>
 					<dd>{number(report[outcome])}</dd>
 				</div>
 			{/if}
@@ -43,7 +46,7 @@
 					<span class="clip soft">{escapeControls(sample.url)}</span>
 					<span class="clip">{escapeControls(labels.join(' · '))}</span>
 					<span class="second" class:warn={sample.found === 'other' || sample.found === 'deleted'}>
-						{w().found[sample.found]}
+						{sample.found === 'other' && !imported ? w().conflicting[conflict] : w().found[sample.found]}
 					</span>
 				</li>
 			{/each}

@@ -25,7 +25,7 @@
 	let inputs = $state({ add: untrack(() => (tag ? [tag] : [])), remove: [] as string[], end: '', from: '', to: '' });
 	let shown: Job | undefined = $state.raw();
 	let busy = $state(false);
-	let error: string | undefined = $state();
+	let error: unknown = $state.raw();
 
 	const asks = $derived(verb === 'tag' || verb === 'end' || verb === 'move');
 	const edit = $derived(body(target, verb, inputs));
@@ -42,18 +42,21 @@
 		try {
 			await what();
 		} catch (failed) {
-			error = errorMessage(failed);
+			error = failed;
 		}
 		busy = false;
 	}
 
+	function missingInput(): string | undefined {
+		if (verb === 'tag' && !inputs.add.length && !inputs.remove.length) {
+			return w().needsTag;
+		}
+		return verb === 'move' && !inputs.to.trim() ? w().needsDestination : undefined;
+	}
+
 	async function look() {
-		error =
-			verb === 'tag' && !inputs.add.length && !inputs.remove.length
-				? w().needsTag
-				: verb === 'move' && !inputs.to.trim()
-					? w().needsDestination
-					: undefined;
+		const missing = missingInput();
+		error = missing && { detail: missing };
 		if (!error) {
 			await attempt(async () => void (shown = await preview(edit)));
 		}
@@ -65,7 +68,8 @@
 				return;
 			}
 			const job = await carryOut(edit, shown);
-			toasts.show(w().was(job.changed, w().did[verb]), async () => {
+			const unreached = w().unreached(job.reaches_nobody ?? 0, job.reaches_some ?? 0);
+			toasts.show([w().was(job.changed, w().did[verb]), unreached].filter(Boolean).join(' · '), async () => {
 				try {
 					const { changed, skipped, failed } = await undo(job);
 					toasts.show(skipped + failed ? w().undoneSome(changed, skipped + failed) : w().undone);
@@ -125,7 +129,7 @@
 		</div>
 	{/if}
 	{#if shown}<Changes job={shown} />{/if}
-	{#if error}<Note kind="bad">{error}</Note>{/if}
+	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#snippet actions()}
 		<Button kind="bare" onclick={onclose}>{verb === 'delete' ? w().keep : common().cancel}</Button>
 		{#if shown && shown.changed > 0}

@@ -1,4 +1,5 @@
 <script lang="ts">
+	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
 	import type { Job } from './change';
 	import { editedIn, fieldName, show } from '../../subjects/link/fields';
@@ -7,11 +8,22 @@
 	/** A bulk change, link by link: its preview or, from the preview of undoing it, what it did. */
 	let { job, past = false }: { job: Job; past?: boolean } = $props();
 
+	const shownWarnings = 5;
+
+	const unreached = $derived((job.reaches_nobody ?? 0) + (job.reaches_some ?? 0));
 	const changes = $derived(job.changes ?? []);
 </script>
 
 <section aria-live="polite">
 	{#if !past}<strong>{job.changed ? w().changes(job.changed) : w().nothing}</strong>{/if}
+	{#if !past && unreached}
+		<Note title={w().unreached(job.reaches_nobody ?? 0, job.reaches_some ?? 0)}>
+			{#each (job.warnings ?? []).slice(0, shownWarnings) as warning (warning.link)}
+				{escapeControls(warning.link)} · {fieldName(warning.field)} {warning.text}<br />
+			{/each}
+			{#if unreached > shownWarnings}{w().andMore(unreached - shownWarnings)}{/if}
+		</Note>
+	{/if}
 	<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 	<ul tabindex="0" aria-label={w().preview}>
 		{#each changes as change, i (i)}

@@ -12,6 +12,8 @@
 	import Empty from '../../parts/Empty.svelte';
 	import Shortcut from '../../parts/Shortcut.svelte';
 	import Loading from '../../parts/Loading.svelte';
+	import Icon from '../../parts/Icon.svelte';
+	import Menu from '../../parts/Menu.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { escapeControls } from '../../text/format';
@@ -142,14 +144,17 @@
 	<h1>{w().title}</h1>
 	<span class="soft" role="status">{count}</span>
 	<div class="actions">
-		{#if session.may('put-domain')}<Button kind="bare" icon="command" onclick={copyCommand}>
-				{common().copyCommand}
-			</Button>{/if}
 		{#if session.may('import-links')}<Button kind="tool" href="/links/import">{w().import}</Button>{/if}
 		{#if session.may('create-link')}<Button kind="main" icon="plus" href="/new">
 				{w().newLink}
 				<Shortcut name="c" />
 			</Button>{/if}
+		{#if session.may('put-domain')}
+			<Menu label={common().more}>
+				{#snippet face()}<Icon name="more" />{/snippet}
+				<button type="button" onclick={copyCommand}><Icon name="command" />{common().copyCommand}</button>
+			</Menu>
+		{/if}
 	</div>
 </header>
 <div class="filters">
@@ -197,7 +202,9 @@
 	{#if filtered}
 		<Empty title={w().notFound(escapeControls(filter.q ?? ''))}><a class="way" href="/links">{w().clear}</a></Empty>
 	{:else}
-		<Empty title={w().none}><a class="way" href="/new">{w().noneHow}</a></Empty>
+		<Empty title={w().none}>
+			{#if session.may('create-link')}<a class="way" href="/new">{w().noneHow}</a>{:else}{w().noneShared}{/if}
+		</Empty>
 	{/if}
 {/if}
 {#if list.error}

@@ -6,9 +6,11 @@
 	import { session } from '../../app/session.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import Glyph from '../../catalog/Glyph.svelte';
+	import CopyButton from '../../parts/CopyButton.svelte';
 	import State from '../../parts/State.svelte';
 	import { change, escapeControls, number, percent } from '../../text/format';
 	import Sparkline from '../../parts/Sparkline.svelte';
+	import { addressesInstead, detourNames, detoursOf } from '../../subjects/link/detours';
 	import { condition } from '../../subjects/link/state';
 	import { linksWords as w } from '../../subjects/link/listWords';
 
@@ -33,11 +35,19 @@
 	}
 
 	const now = $derived(condition(link));
-	const address = $derived(link.url.replace(/^https?:\/\//, ''));
+	const instead = $derived(addressesInstead(link));
+	const address = $derived(
+		(instead.length ? instead : [link.url]).map((url) => url.replace(/^https?:\/\//, '')).join(' · '),
+	);
+	const host = $derived(instead.length ? address.split('/')[0] : link.url_host);
 	const name = $derived(escapeControls(link.slug));
 	const counted = $derived(session.may('get-click-totals') ? link.clicks : undefined);
 	const more = $derived(change(counted?.people ?? 0, counted?.before ?? 0));
 </script>
+
+{#snippet marks()}
+	{#each detoursOf(link) as detour (detour)}<span class="mark">{detourNames()[detour]}</span>{/each}
+{/snippet}
 
 <div class={['row', { selected, picking, held: select }]} role="row" {@attach select && hold(onpick)}>
 	<span class="pick" role="cell">
@@ -58,10 +68,12 @@
 		</a>
 	</span>
 	<span class="title clip" role="cell">
+		<span class="instead">{@render marks()}</span>
 		{escapeControls(link.title)}{#if !link.title}<span class="instead">{escapeControls(address)}</span>{/if}
 	</span>
 	<span class="leads clip" role="cell">
-		{escapeControls(link.url_host || address)}<span class="soft">
+		{@render marks()}
+		{escapeControls(host || address)}<span class="soft">
 			{escapeControls(address.slice(address.indexOf('/') < 0 ? address.length : address.indexOf('/')))}
 		</span>
 	</span>
@@ -86,6 +98,7 @@
 	<span class={['before', (more ?? 0) < 0 && now.kind === 'broken' ? 'bad' : 'soft']} role="cell">
 		{more === undefined ? '' : `${more > 0 ? '+' : ''}${percent(more)}`}
 	</span>
+	<span class="copy" role="cell"><CopyButton text={link.short_url} kind="bare" {name} alone /></span>
 </div>
 
 <style>
@@ -109,7 +122,8 @@
 	.selected:hover {
 		background: var(--tint);
 	}
-	.pick {
+	.pick,
+	.copy {
 		position: relative;
 		z-index: 1;
 	}
@@ -156,6 +170,17 @@
 		color: var(--soft);
 		font: var(--hint);
 	}
+	.mark {
+		margin-inline-end: 0.375rem;
+		padding: 0 0.375rem;
+		border: 1px solid var(--edge);
+		border-radius: var(--radius-tag);
+		color: var(--ink);
+		font: var(--hint);
+	}
+	.row > .copy {
+		padding: 0;
+	}
 	.state {
 		font: var(--second);
 	}
@@ -185,14 +210,14 @@
 	}
 	@media (max-width: 719px) {
 		.row {
-			grid-template-columns: minmax(0, 1fr) 4.5rem 4.75rem;
+			grid-template-columns: minmax(0, 1fr) 3.75rem minmax(2rem, auto) 2.75rem;
 			grid-template-rows: auto auto;
 			align-content: center;
 			column-gap: 0.5rem;
 			height: 4rem;
 		}
 		.row:has(.days:empty) {
-			grid-template-columns: minmax(0, 1fr);
+			grid-template-columns: minmax(0, 1fr) 0 0 2.75rem;
 		}
 		.row:not(.picking) .pick,
 		.guard,
@@ -228,6 +253,9 @@
 		}
 		.clicks {
 			grid-area: 1 / 3 / 3 / 4;
+		}
+		.copy {
+			grid-area: 1 / 4 / 3 / 5;
 		}
 	}
 </style>

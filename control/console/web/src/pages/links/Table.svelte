@@ -2,6 +2,7 @@
 	import type { Link } from '../../api/client';
 	import { session } from '../../app/session.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
+	import { common } from '../../text/common';
 	import type { Order } from './list.svelte';
 	import Row from './Row.svelte';
 	import { condition } from '../../subjects/link/state';
@@ -94,6 +95,7 @@
 					</button>{:else}{text}{/if}
 			</span>
 		{/each}
+		<span role="columnheader"><span class="visually-hidden">{common().copy}</span></span>
 	</div>
 	<div class="body" role="rowgroup" bind:this={body}>
 		{#if first}<div class="space" style:height="{first * height}px"></div>{/if}
@@ -124,7 +126,7 @@
 		--change: minmax(4rem, 5rem);
 		grid-template-columns:
 			2.75rem minmax(7rem, 1.3fr) minmax(7rem, 1.7fr) minmax(9rem, 2fr) var(--guard) var(--tags)
-			var(--state) 7.5rem minmax(4rem, 5.5rem) var(--change);
+			var(--state) 7.5rem minmax(4rem, 5.5rem) var(--change) 2.75rem;
 	}
 	.unguarded {
 		--guard: 0;
@@ -199,7 +201,7 @@
 		.table {
 			grid-template-columns:
 				2.75rem minmax(7rem, 1fr) minmax(7rem, 1.5fr) var(--guard) var(--state)
-				7.5rem minmax(4rem, 5.5rem) var(--change);
+				7.5rem minmax(4rem, 5.5rem) var(--change) 2.75rem;
 		}
 		.leads,
 		.tags {

@@ -8,6 +8,7 @@
 	import type { Form } from './form.svelte';
 	import type { Intake } from './intake.svelte';
 	import PictureButtons from './PictureButtons.svelte';
+	import TakenTitle from './TakenTitle.svelte';
 	import { newWords as w } from './words';
 
 	/** The field for the URL. For a group's invitation, it suggests a live code instead of a link. */
@@ -28,7 +29,7 @@
 	const liveCodePath = $derived(`/groups?${new URLSearchParams({ new: url, made: String(intake.takenAt) })}`);
 
 	function clear(): void {
-		form.url = '';
+		intake.clear();
 		input?.focus();
 	}
 </script>
@@ -43,11 +44,13 @@
 	inputmode="url"
 	error={intake.error}
 	placeholder={afterLink ? w().urlNext : 'https://'}
-	oninput={() => (intake.error = undefined)}
+	oninput={intake.typed}
 	onpaste={intake.pasteInField}
 >
 	{#if form.url}
 		<span class="phone"><Button kind="bare" icon="close" label={w().clear} onclick={clear} /></span>
+	{:else if intake.mayReadClipboard}
+		<span class="phone"><Button kind="bare" onclick={intake.readClipboard}>{w().paste}</Button></span>
 	{/if}
 	{#if first}
 		<span class="desk go"><Button kind="main" type="submit" large {busy}>{w().create}</Button></span>
@@ -57,6 +60,7 @@
 		</span>
 	{/if}
 </Field>
+<TakenTitle {intake} />
 {#if joins(meaning) && session.may('create-live-code')}
 	<Note title={describe(meaning)}>
 		{w().groupHow}

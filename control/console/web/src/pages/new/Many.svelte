@@ -18,6 +18,7 @@
 	import { saveFile } from '../../subjects/link/file';
 	import { linksWords } from '../../subjects/link/listWords';
 	import { complete, flaw, type Row } from '../../subjects/link/address';
+	import Elsewhere from './Elsewhere.svelte';
 	import type { Form } from './form.svelte';
 	import { keepRows } from './intake.svelte';
 	import KeptChoices from './KeptChoices.svelte';
@@ -42,7 +43,7 @@
 	let made: Link[] = $state.raw([]);
 	let busy = $state(false);
 	let shared: HTMLFormElement | undefined = $state();
-	let error: string | undefined = $state();
+	let error: unknown = $state.raw();
 
 	// Rows that are on their way may become links, and must not come back as if they had not.
 	$effect(() => keepRows(busy ? [] : $state.snapshot(left)));
@@ -128,7 +129,7 @@
 				body: { links: sent.map(body) as never[] },
 			}),
 		);
-		error = result.data ? undefined : errorMessage(result.error);
+		error = result.error;
 		if (!result.data) {
 			return;
 		}
@@ -229,9 +230,11 @@
 			<Fold title={n().guard} summary={listed(form.more.guard.map((id) => catalog.name(id)))}>
 				<Tiles label={n().guard} bind:chosen={form.more.guard} all={catalog.apps} first={popularApps()} />
 			</Fold>
-			<Fold title={moreWords().more} summary={form.more.tags.join(', ')}><More {form} /></Fold>
+			<Fold title={moreWords().more} summary={form.more.tags.join(', ')}>
+				<More {form} /><Elsewhere {form} wrong={() => undefined} />
+			</Fold>
 		</form>
-		{#if error}<Note kind="bad">{error}</Note>{/if}
+		{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 		<footer data-foot>
 			<Button kind="main" large {busy} disabled={!ready.length} onclick={create}>
 				{w().create(ready.length)}

@@ -32,6 +32,14 @@
 		form.toggle(name);
 		await network.load(() => import('./MoreFields.svelte'));
 		await new Promise(requestAnimationFrame); // the first time, the fields appear after they are loaded
+		if (form.has(name) && (name === 'split' || name === 'routes')) {
+			await network.load(() => import('./Elsewhere.svelte'));
+			await new Promise(requestAnimationFrame);
+			document
+				.querySelector<HTMLElement>(name === 'split' ? '.shares .add button' : '.routes .add button')
+				?.focus();
+			return;
+		}
 		const label = [...(root?.querySelectorAll<HTMLLabelElement>('.fields :is(label, legend)') ?? [])].find((l) =>
 			l.innerText.startsWith(w().names[name]),
 		);

@@ -6,9 +6,6 @@
 	import { toField } from '../../text/local';
 	import Choice from '../../parts/Choice.svelte';
 	import Preview from '../../subjects/link/Preview.svelte';
-	import Routes from '../../subjects/link/Routes.svelte';
-	import Shares from '../../subjects/link/Shares.svelte';
-	import { complete } from '../../subjects/link/address';
 	import type { Form } from './form.svelte';
 	import { moreWords as w } from '../../subjects/link/moreWords';
 	import { wrongQuota } from '../../subjects/link/quota';
@@ -92,8 +89,6 @@
 			bind:value={m.preview}
 			error={wrong('preview.title') ?? wrong('preview.text') ?? wrong('preview.image')}
 		/>{/if}
-	{#if form.has('routes')}<div class="wide"><Routes bind:value={m.routes} error={wrong} /></div>{/if}
-	{#if form.has('split')}<Shares bind:value={m.split} own={complete(form.url)} error={wrong} />{/if}
 	{#if form.has('note')}<div class="wide"><Field label={w().names.note} lines bind:value={m.note} /></div>{/if}
 </div>
 

@@ -11,15 +11,13 @@
 	import Button from '../../parts/Button.svelte';
 	import Fold from '../../parts/Fold.svelte';
 	import Note from '../../parts/Note.svelte';
-	import { flaw } from '../../subjects/link/address';
 	import { clash, moreWords } from '../../subjects/link/moreWords';
 	import { listed, sentences } from '../../text/format';
 	import { language } from '../../text/language.svelte';
-	import AllowedPlatforms from './AllowedPlatforms.svelte';
+	import AppChoices from './AppChoices.svelte';
 	import Beside from './Beside.svelte';
 	import Destination from './Destination.svelte';
 	import { Form, type Extra } from './form.svelte';
-	import GuardedApps from './GuardedApps.svelte';
 	import { Intake, keepRows } from './intake.svelte';
 	import More from './More.svelte';
 	import PictureButtons from './PictureButtons.svelte';
@@ -43,7 +41,6 @@
 	let busy = $state(false);
 	/** A template that the address chose would not be seen on phones if the extras were folded. */
 	let extrasOpen = $state(form.has('template'));
-	let allowOpen = $state(false);
 	let error: unknown = $state.raw();
 
 	/** The user has no link yet, and gets a simpler form. */
@@ -59,7 +56,6 @@
 		intake.error || slugError || allowError || wrongExtras.some((extra) => !silentExtras.includes(extra)),
 	);
 	const extrasSummary = $derived(listed((form.more.open.length ? form.more.open : suggestedExtras).map(summaryOf)));
-	const allowSummary = $derived(listed(form.more.allow.map((id) => catalog.name(id))) || w().all);
 
 	// An error about one slug does not apply to another.
 	$effect(() => {
@@ -87,20 +83,9 @@
 		recent = data?.links ?? recent;
 	}
 
-	/** Returns what is wrong with the URL, as far as that is known without asking the server. */
-	function checkURL(): string | undefined {
-		if (!form.url.trim()) {
-			return w().urlEmpty;
-		}
-		const urlFlaw = flaw(form.url);
-		return urlFlaw && !urlFlaw.mark ? w().noHost(form.url.trim()) : undefined;
-	}
-
 	async function create(event: SubmitEvent): Promise<void> {
 		event.preventDefault();
-		const urlError = checkURL();
-		if (urlError) {
-			intake.error = urlError;
+		if (!intake.check()) {
 			input?.focus();
 			return;
 		}
@@ -130,8 +115,7 @@
 
 	/** Unfolds the fields that the server has refused. They stay open while they are corrected. */
 	function revealError(): void {
-		extrasOpen ||= wrongExtras.length > 0 || (first && !!(slugError ?? allowError));
-		allowOpen ||= !!allowError;
+		extrasOpen ||= wrongExtras.length > 0 || (first && !!slugError);
 		intake.error = fieldError(error, 'url');
 		void toWrong();
 	}
@@ -193,6 +177,12 @@
 					{/if}
 				</div>
 				<Destination {form} {intake} bind:input {first} afterLink={!!made} {busy} />
+				{#if form.has('split') || form.has('routes')}<Lazy
+						within
+						load={() => import('./Elsewhere.svelte')}
+						{form}
+						wrong={(field: string) => fieldError(error, field)}
+					/>{/if}
 			</div>
 			<!-- The result is right behind the URL field, so that few keys lead from that to the new link. -->
 			{#if made}{@render results()}{/if}
@@ -207,20 +197,15 @@
 				{#if !first}{@render slugRow()}{/if}
 				{#if form.kept.length}<Lazy within load={() => import('./KeptChoices.svelte')} {form} />{/if}
 				{#if error && !errorIsAtField}<Note kind="bad">{errorMessage(error)}</Note>{/if}
+				{#if !first && language.code !== 'zh'}{@render foldedExtras()}{/if}
+				<AppChoices bind:guard={form.more.guard} bind:allow={form.more.allow} error={allowError} {first} />
 				{#if first}
-					<GuardedApps bind:chosen={form.more.guard} {first} />
 					<Fold title={moreWords().more} summary={w().firstMore} bind:open={extrasOpen}>
 						{@render slugRow()}
-						<AllowedPlatforms bind:chosen={form.more.allow} error={allowError} />
 						<More {form} wrong={(field) => fieldError(error, field)} />
 					</Fold>
-				{:else}
-					{#if language.code !== 'zh'}{@render foldedExtras()}{/if}
-					<GuardedApps bind:chosen={form.more.guard} {first} />
-					<Fold phone title={w().allow} summary={allowSummary} bind:open={allowOpen}>
-						<AllowedPlatforms bind:chosen={form.more.allow} error={allowError} />
-					</Fold>
-					{#if language.code === 'zh'}{@render foldedExtras()}{/if}
+				{:else if language.code === 'zh'}
+					{@render foldedExtras()}
 				{/if}
 				{#if form.url.trim()}
 					<div class="foot" data-foot>{@render createButton()}</div>
@@ -249,6 +234,10 @@
 		display: grid;
 		grid-template-columns: minmax(0, 1fr);
 		gap: 1rem;
+	}
+	/* Neighbours share one line. */
+	.part > :global(.apps:not(:has(> .open:last-child)) + .fold:not(.phone)) {
+		margin-top: calc(-1rem - 1px);
 	}
 	.title p {
 		color: var(--soft);
@@ -302,8 +291,8 @@
 		.pictures {
 			margin-top: -0.5rem;
 		}
-		/* Neighbours share one line. */
-		.part > :global(.fold + .fold) {
+		.part > :global(.fold:not(.open) + .apps),
+		.part > :global(.apps:not(:has(> .open:last-child)) + .fold) {
 			margin-top: calc(-1rem - 1px);
 		}
 		.foot {

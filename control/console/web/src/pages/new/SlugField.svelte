@@ -1,9 +1,13 @@
 <script lang="ts">
 	import { api } from '../../api/client';
 	import { isSlugReserved } from '../../api/problem';
+	import { settle } from '../../api/settle';
+	import { session } from '../../app/session.svelte';
 	import { catalog, host } from '../../catalog/catalog.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Icon from '../../parts/Icon.svelte';
+	import Note from '../../parts/Note.svelte';
+	import { escapeControls } from '../../text/format';
 	import { another } from '../../subjects/link/address';
 	import type { Form } from './form.svelte';
 	import { newWords as w } from './words';
@@ -15,6 +19,10 @@
 	const domain = $derived(form.domain);
 	let free = $state(false);
 	let used = $state(false);
+	/** The slug of a link that differs only by case. */
+	let twin = $state('');
+	const unspaced = $derived(form.slug.trim().replace(/\s+/g, '-'));
+	const spaced = $derived(unspaced !== form.slug.trim());
 	const taken = $derived(used || refused);
 	const other = $derived(another(form.slug.trim()));
 
@@ -22,6 +30,7 @@
 		const slug = form.slug.trim();
 		const at = domain?.name;
 		free = used = false;
+		twin = '';
 		if (!slug || !at) {
 			return;
 		}
@@ -30,7 +39,9 @@
 			const { response, error: wrong } = await api
 				.GET('/v1/links/{domain}/{slug}', { params: { path: { domain: at, slug } } })
 				.catch(() => ({ response: undefined, error: undefined }));
+			const similar = response?.status === 404 ? await twinOf(at, slug) : '';
 			if (current) {
+				twin = similar;
 				used = response?.status === 200 || isSlugReserved(wrong);
 				free = response?.status === 404 && !used;
 			}
@@ -40,6 +51,21 @@
 			clearTimeout(timer);
 		};
 	});
+
+	async function twinOf(domain: string, slug: string): Promise<string> {
+		const lower = slug.toLowerCase();
+		if (!session.may('list-links')) {
+			return '';
+		}
+		// The search may have more results than a page, so the likeliest twin is asked for by name.
+		const [named, found] = await Promise.all([
+			lower === slug
+				? undefined
+				: settle(api.GET('/v1/links/{domain}/{slug}', { params: { path: { domain, slug: lower } } })),
+			settle(api.GET('/v1/links', { params: { query: { domain, q: slug, limit: 100 } } })),
+		]);
+		return (named?.data ?? found.data?.links?.find((link) => link.slug.toLowerCase() === lower))?.slug ?? '';
+	}
 </script>
 
 {#snippet domains()}
@@ -52,22 +78,44 @@
 	</select>
 {/snippet}
 
-<Field
-	label={w().slug}
-	optional
-	large
-	bind:value={form.slug}
-	placeholder={w().slugAuto}
-	maxlength={128}
-	before={catalog.domains.length > 1 ? undefined : `${host(domain)}/\u2009`}
-	lead={catalog.domains.length > 1 ? domains : undefined}
-	error={taken ? w().taken(other) : error}
-	repair={taken ? () => (form.slug = other) : undefined}
->
-	{#if free && !taken}<span class="free"><Icon name="check" size={16} />{w().free}</span>{/if}
-</Field>
+<div>
+	<Field
+		label={w().slug}
+		optional
+		large
+		bind:value={form.slug}
+		placeholder={w().slugAuto}
+		maxlength={128}
+		before={catalog.domains.length > 1 ? undefined : `${host(domain)}/\u2009`}
+		lead={catalog.domains.length > 1 ? domains : undefined}
+		error={taken ? w().taken(other) : error}
+		repair={taken ? () => (form.slug = other) : undefined}
+	>
+		{#if free && !taken && !twin && !spaced}<span class="free"><Icon name="check" size={16} />{w().free}</span>{/if}
+	</Field>
+	{#if spaced && !taken}
+		<Note>
+			{w().spaced}
+			<button type="button" class="way touch" onclick={() => (form.slug = unspaced)}>
+				{w().use(escapeControls(unspaced))}
+			</button>
+		</Note>
+	{:else if twin && !taken}
+		<Note>{w().twin(escapeControls(twin))}</Note>
+	{/if}
+</div>
 
 <style>
+	div {
+		display: grid;
+		grid-template-columns: minmax(0, 1fr);
+		gap: 0.375rem;
+	}
+	button {
+		padding: 0;
+		border: 0;
+		background: none;
+	}
 	select {
 		flex: none;
 		max-width: 50%;

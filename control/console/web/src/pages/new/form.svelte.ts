@@ -9,6 +9,7 @@ import { fromField, toField } from '../../text/local';
 import type { Card, Route, Share } from '../../subjects/link/edit';
 import { complete } from '../../subjects/link/address';
 import { quotaOf } from '../../subjects/link/quota';
+import { shareText } from '../../subjects/link/shareText';
 import { filled, type UTMValues } from '../../subjects/link/utm';
 
 type NewLink = Schemas['NewLink'];
@@ -98,10 +99,13 @@ export class Form {
 		this.sells = query.has('orders');
 		const draft = recall(typed, { url: '', slug: '' });
 		// Some apps put a shared URL into the text.
-		const shared = query.get('url') ?? /https?:\/\/\S+/.exec(query.get('text') ?? '')?.[0];
+		const text = query.get('text') ?? '';
+		const inText = shareText(text);
+		const shared = query.get('url') ?? inText?.url ?? /https?:\/\/\S+/.exec(text)?.[0];
 		this.url = shared ?? draft.url;
 		this.slug = query.get('slug') ?? (shared ? '' : draft.slug);
-		const [domain, title, template, tag] = ['domain', 'title', 'template', 'tag'].map((name) => query.get(name));
+		const [domain, template, tag] = ['domain', 'template', 'tag'].map((name) => query.get(name));
+		const title = query.get('title') || inText?.title;
 		const given = {
 			...(domain ? { domain } : {}),
 			...(title && shared ? { title } : {}),
@@ -129,6 +133,18 @@ export class Form {
 	private get later(): Values {
 		const all = { ...$state.snapshot(this.more), ...this.once };
 		return { ...all, open: all.open.filter((extra) => !(extra in this.once) || all[extra as 'tags'].length) };
+	}
+
+	get title(): string {
+		return this.has('title') ? this.more.title : '';
+	}
+
+	/** Opens the field for a title, or closes it for none. */
+	set title(title: string) {
+		this.more.title = title;
+		if (this.has('title') !== !!title) {
+			this.toggle('title');
+		}
 	}
 
 	/** The choices that the link would get from the last time. */

@@ -4,11 +4,20 @@ import { keep, recall } from '../../app/draft';
 import { handover } from '../../app/handover';
 import { route } from '../../app/route.svelte';
 import { session } from '../../app/session.svelte';
-import { isTable, many, rows, withSchemes, type Row } from '../../subjects/link/address';
+import { flaw, isList, isTable, many, withSchemes, type Row } from '../../subjects/link/address';
+import { isMiniProgram, shareText } from '../../subjects/link/shareText';
 import { noticeWords } from '../../subjects/qr/noticeWords';
 import { pictureIn, read } from '../../subjects/qr/picture';
-import type { Form } from './form.svelte';
 import { newWords as w } from './words';
+
+/** The fields that are filled in. */
+interface Fields {
+	url: string;
+	title: string;
+}
+
+/** More characters than this do not come from one key. Phones' keyboards paste without a paste event. */
+const maxKeyLength = 10;
 
 const rowsKey = 'new links, typed';
 
@@ -24,16 +33,71 @@ export class Intake {
 	/** What is wrong with the destination. */
 	error: string | undefined = $state();
 
-	constructor(private readonly form: Form) {
-		if (!route.query.size) {
+	/** Browsers offer the clipboard only over HTTPS or from this computer. */
+	readonly mayReadClipboard = typeof navigator.clipboard?.readText === 'function';
+	private takenTitle = $state('');
+	/** Guests make one link at a time. */
+	private readonly guest: boolean;
+
+	constructor(
+		private readonly form: Fields,
+		{ guest = false } = {},
+	) {
+		this.guest = guest;
+		if (!guest && !route.query.toString()) {
 			this.rows = recall(rowsKey, { rows: [] as Row[] }).rows;
 		}
 	}
 
+	/** The title that was taken from a share text, as long as the form has it. */
+	get title(): string {
+		return this.form.title === this.takenTitle ? this.takenTitle : '';
+	}
+
+	dropTitle = (): void => {
+		if (this.title) {
+			this.form.title = '';
+		}
+		this.takenTitle = '';
+	};
+
 	takeURL = (url: string, takenAt = 0): void => {
+		this.dropTitle();
 		this.form.url = url;
 		this.takenAt = takenAt;
 		this.error = undefined;
+	};
+
+	clear = (): void => this.takeURL('');
+
+	/** Follows what is typed into the URL field. */
+	typed = (event: Event): void => {
+		this.error = undefined;
+		const inserted = (event as InputEvent).data ?? '';
+		if (!this.form.url || inserted === this.form.url) {
+			this.dropTitle(); // It belonged to the URL that was there.
+		}
+		if (inserted.length > maxKeyLength) {
+			this.takeShared(this.form.url);
+		}
+	};
+
+	/** Reports whether the URL is worth sending. Otherwise error says why not. */
+	check(): boolean {
+		if (!/^\s*https?:/i.test(this.form.url)) {
+			this.takeShared(this.form.url);
+		}
+		this.error = problemOf(this.form.url.trim());
+		return !this.error;
+	}
+
+	readClipboard = async (): Promise<void> => {
+		const text = await navigator.clipboard.readText().catch(() => '');
+		if (!text.trim()) {
+			this.error = w().noClipboard;
+		} else if (!this.takeText(text)) {
+			this.takeURL(text.trim());
+		}
 	};
 
 	takePicture = async (file: File): Promise<void> => {
@@ -47,18 +111,9 @@ export class Intake {
 		this.readingPicture = false;
 	};
 
-	/** Takes several lines that are pasted into the URL field. A table is handed to the page for imports. */
 	pasteInField = (event: ClipboardEvent): void => {
-		const text = event.clipboardData?.getData('text/plain') ?? '';
-		if (rows(text).length < 2) {
-			return;
-		}
-		event.preventDefault();
-		if (isTable(text) && session.may('import-links')) {
-			handover.table = new File([withSchemes(text)], `${w().table}.tsv`);
-			route.go('/links/import');
-		} else {
-			this.rows = many(text);
+		if (this.takeText(event.clipboardData?.getData('text/plain') ?? '')) {
+			event.preventDefault();
 		}
 	};
 
@@ -84,17 +139,54 @@ export class Intake {
 			return;
 		}
 		const url = event.dataTransfer?.getData('text/uri-list').split(/\s/)[0];
-		this.form.url = url || event.dataTransfer?.getData('text/plain') || this.form.url;
+		const text = url || event.dataTransfer?.getData('text/plain');
+		if (text && !this.takeText(text)) {
+			this.takeURL(text);
+		}
 	};
 
+	/** Takes a text that is more than one address, and reports whether it was. A table goes to the page for imports. */
+	private takeText(text: string): boolean {
+		if (!isList(text)) {
+			return this.takeShared(text);
+		}
+		if (this.guest) {
+			this.error = w().oneURL;
+		} else if (isTable(text) && session.may('import-links')) {
+			handover.table = new File([withSchemes(text)], `${w().table}.tsv`);
+			route.go('/links/import');
+		} else {
+			this.rows = many(text);
+		}
+		return true;
+	}
+
+	/** Takes a text from an app's share button, and reports whether it was one. A title that was typed stays. */
+	private takeShared(text: string): boolean {
+		if (isMiniProgram(text)) {
+			this.takeURL(text.trim());
+			this.error = w().miniProgram;
+			return true;
+		}
+		const shared = shareText(text);
+		if (shared) {
+			this.takeURL(shared.url);
+			this.takenTitle = this.form.title ? '' : shared.title;
+			this.form.title ||= shared.title;
+		}
+		return !!shared;
+	}
+
 	private async readCodes(picture: File): Promise<void> {
-		const codes = await read(picture);
+		const codes = await read(picture, { guest: this.guest });
 		if (!codes) {
 			this.error = noticeWords().notPicture;
 			return;
 		}
 		const urls = codes.flatMap((code) => (code.url ? [code.url] : []));
-		if (urls.length > 1) {
+		if (urls.length > 1 && this.guest) {
+			this.error = w().oneCode;
+		} else if (urls.length > 1) {
 			this.rows = urls.map((url) => ({ url, slug: '', channel: '' }));
 		} else if (urls[0]) {
 			this.takeURL(urls[0], picture.lastModified);
@@ -102,4 +194,22 @@ export class Intake {
 			this.error = codes[0]?.problem ?? w().noCode;
 		}
 	}
+}
+
+/** Returns what is wrong with a URL, as far as that is known without asking the server. */
+function problemOf(url: string): string | undefined {
+	if (!url) {
+		return w().urlEmpty;
+	}
+	if (isMiniProgram(url)) {
+		return w().miniProgram;
+	}
+	if ((url.match(/(^|\s)https?:\/\//g)?.length ?? 0) > 1) {
+		return w().oneURL;
+	}
+	const urlFlaw = flaw(url);
+	if (urlFlaw && !/[./]/.test(url) && /[\s，。]/.test(url)) {
+		return w().noURL;
+	}
+	return urlFlaw && !urlFlaw.mark ? w().noHost(url) : undefined;
 }

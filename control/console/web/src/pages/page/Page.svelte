@@ -7,6 +7,7 @@
 	import { linkPath, route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
+	import FileButton from '../../parts/FileButton.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -14,11 +15,13 @@
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
 	import { fromField, toField } from '../../text/local';
+	import { catalog } from '../../catalog/catalog.svelte';
 	import DomainChoice from '../../catalog/DomainChoice.svelte';
 	import Theirs from '../../subjects/group/Theirs.svelte';
 	import { complete } from '../../subjects/link/address';
 	import { shrink } from '../../subjects/link/picture';
 	import { pictureWords } from '../../subjects/link/pictureWords';
+	import Preview from './Preview.svelte';
 	import { pageWords as w } from './words';
 
 	/** Makes a page of links, or edits that of a link. */
@@ -67,6 +70,7 @@
 		}
 	}
 	void read().then(take);
+	catalog.load();
 
 	const address = (url: string) => url.trim() && complete(url);
 
@@ -165,119 +169,135 @@
 
 <h1>{w().title}</h1>
 {#if path && !base}{#if error}<Note kind="bad">{errorMessage(error)}</Note>{:else}<Loading />{/if}{:else}
-	<form onsubmit={save}>
-		<Draft
-			bind:this={unsent}
-			name="page {base?.id ?? ''}"
-			bind:values={
-				() => ({ values, buttons, place, space }), (draft) => ({ values, buttons, place, space } = draft)
-			}
-		/>
-		<Field label={w().name} bind:value={values.title} required maxlength={200} error={fieldError(error, 'title')} />
-		<Field
-			label={w().text}
-			bind:value={values.text}
-			optional
-			maxlength={200}
-			error={fieldError(error, 'page.text')}
-		/>
-		{#each buttons as b, i (b)}
-			{@const wrong = (field: string) => fieldError(error, `page.buttons[${i}].${field}`)}
-			{@const count = clicks[`button-${b.id}`]}
-			<fieldset>
-				<legend>
-					{b.title || w().button(i + 1)}{#if count}
-						<span class="second">{w().clicks(count)}</span>{/if}
-				</legend>
-				<Field label={w().says} bind:value={b.title} required maxlength={60} error={wrong('title')} />
-				<Field
-					label={w().leads}
-					bind:value={b.url}
-					required
-					placeholder="https://"
-					inputmode="url"
-					error={wrong('url')}
-				/>
-				<div class="ways">
-					{#if b.picture}<img src={b.picture} alt="" width="40" height="40" /><Button
-							kind="bare"
-							onclick={() => (b.picture = '')}
-						>
-							{pictureWords().without}
-						</Button>{/if}
-					<label>
-						{w().picture}<input
-							type="file"
-							accept="image/*"
-							onchange={(event) => void picture(b, event.currentTarget.files?.[0])}
-						/>
-					</label>
-				</div>
-				<div class="two">
-					<Field label={w().from} type="datetime-local" bind:value={b.from} optional error={wrong('from')} />
-					<Field
-						label={w().until}
-						type="datetime-local"
-						bind:value={b.until}
-						optional
-						error={wrong('until')}
-					/>
-				</div>
-				<div class="ways">
-					<Button kind="bare" disabled={i === 0} onclick={() => move(i, i - 1)}>{w().up}</Button>
-					<Button kind="bare" disabled={i === buttons.length - 1} onclick={() => move(i, i + 1)}>
-						{w().down}
-					</Button>
-					<Button
-						kind="bare"
-						icon="trash"
-						disabled={buttons.length === 1}
-						onclick={() => buttons.splice(i, 1)}
-					>
-						{w().remove}
-					</Button>
-				</div>
-			</fieldset>
-		{/each}
-		<div>
-			<Button icon="plus" disabled={buttons.length >= 30} onclick={() => buttons.push({ ...blank })}>
-				{w().add}
-			</Button>
-		</div>
-		<Field
-			label={w().otherwise}
-			bind:value={values.url}
-			optional
-			placeholder={buttons[0]?.url}
-			inputmode="url"
-			error={fieldError(error, 'url')}
-		/>
-		{#if !path}<DomainChoice bind:value={place} bind:space /><Field
-				label={w().slug}
-				bind:value={values.slug}
-				optional
-				error={fieldError(error, 'slug')}
-			/>{/if}
-		{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-		{#if theirs}
-			<Theirs
-				lines={[
-					theirs.title,
-					theirs.page?.text ?? '',
-					theirs.url,
-					...(theirs.page?.buttons ?? []).map((b) => `${b.title} · ${b.url}`),
-				].filter(Boolean)}
-				{busy}
-				onmine={mine}
-				ontheirs={() => take(theirs)}
+	<div class="editor">
+		<form onsubmit={save}>
+			<Draft
+				bind:this={unsent}
+				name="page {base?.id ?? ''}"
+				bind:values={
+					() => ({ values, buttons, place, space }), (draft) => ({ values, buttons, place, space } = draft)
+				}
 			/>
-		{:else}
-			<div class="ways">
-				<Button kind="main" type="submit" {busy}>{common().save}</Button>
-				{#if base?.page}<Button kind="bare" onclick={redirect}>{w().redirect}</Button>{/if}
+			<Field
+				label={w().name}
+				bind:value={values.title}
+				required
+				maxlength={200}
+				error={fieldError(error, 'title')}
+			/>
+			<Field
+				label={w().text}
+				bind:value={values.text}
+				optional
+				maxlength={200}
+				error={fieldError(error, 'page.text')}
+			/>
+			{#each buttons as b, i (b)}
+				{@const wrong = (field: string) => fieldError(error, `page.buttons[${i}].${field}`)}
+				{@const count = clicks[`button-${b.id}`]}
+				<fieldset>
+					<legend>
+						{b.title || w().button(i + 1)}{#if count}
+							<span class="second">{w().clicks(count)}</span>{/if}
+					</legend>
+					<Field label={w().says} bind:value={b.title} required maxlength={60} error={wrong('title')} />
+					<Field
+						label={w().leads}
+						bind:value={b.url}
+						required
+						placeholder="https://"
+						inputmode="url"
+						error={wrong('url')}
+					/>
+					<div class="ways">
+						{#if b.picture}<img src={b.picture} alt="" width="40" height="40" /><Button
+								kind="bare"
+								onclick={() => (b.picture = '')}
+							>
+								{pictureWords().without}
+							</Button>{/if}
+						<FileButton label={w().picture} accept="image/*" onfile={(file) => picture(b, file)} />
+					</div>
+					<div class="two">
+						<Field
+							label={w().from}
+							type="datetime-local"
+							bind:value={b.from}
+							optional
+							error={wrong('from')}
+						/>
+						<Field
+							label={w().until}
+							type="datetime-local"
+							bind:value={b.until}
+							optional
+							error={wrong('until')}
+						/>
+					</div>
+					<div class="ways">
+						<Button kind="bare" disabled={i === 0} onclick={() => move(i, i - 1)}>{w().up}</Button>
+						<Button kind="bare" disabled={i === buttons.length - 1} onclick={() => move(i, i + 1)}>
+							{w().down}
+						</Button>
+						<Button
+							kind="bare"
+							icon="trash"
+							disabled={buttons.length === 1}
+							onclick={() => buttons.splice(i, 1)}
+						>
+							{w().remove}
+						</Button>
+					</div>
+				</fieldset>
+			{/each}
+			<div>
+				<Button icon="plus" disabled={buttons.length >= 30} onclick={() => buttons.push({ ...blank })}>
+					{w().add}
+				</Button>
 			</div>
-		{/if}
-	</form>
+			<Field
+				label={w().otherwise}
+				bind:value={values.url}
+				optional
+				placeholder={buttons[0]?.url}
+				inputmode="url"
+				error={fieldError(error, 'url')}
+			/>
+			{#if !path}<DomainChoice bind:value={place} bind:space /><Field
+					label={w().slug}
+					bind:value={values.slug}
+					optional
+					error={fieldError(error, 'slug')}
+				/>{/if}
+			{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
+			{#if theirs}
+				<Theirs
+					lines={[
+						theirs.title,
+						theirs.page?.text ?? '',
+						theirs.url,
+						...(theirs.page?.buttons ?? []).map((b) => `${b.title} · ${b.url}`),
+					].filter(Boolean)}
+					{busy}
+					onmine={mine}
+					ontheirs={() => take(theirs)}
+				/>
+			{:else}
+				<div class="ways">
+					<Button kind="main" type="submit" {busy}>{common().save}</Button>
+					{#if base?.page}<Button kind="bare" onclick={redirect}>{w().redirect}</Button>{/if}
+				</div>
+			{/if}
+		</form>
+		<aside>
+			<Preview
+				title={values.title}
+				text={values.text}
+				{buttons}
+				domain={catalog.domains.find(({ name }) => name === (domain || place)) ?? catalog.main}
+			/>
+		</aside>
+	</div>
 {/if}
 
 <style>
@@ -308,11 +328,19 @@
 		align-items: center;
 		gap: 0.5rem;
 	}
-	label {
-		min-width: 0;
+	.editor {
+		display: grid;
+		grid-template-columns: minmax(0, 40rem) 20rem;
+		align-items: start;
+		gap: 0 3rem;
 	}
-	input {
-		display: block;
-		width: 100%;
+	aside {
+		position: sticky;
+		top: 0;
+	}
+	@media (max-width: 1023px) {
+		.editor {
+			grid-template-columns: minmax(0, 40rem);
+		}
 	}
 </style>

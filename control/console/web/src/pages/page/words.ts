@@ -19,6 +19,9 @@ export const pageWords = words({
 		add: 'Add a button',
 		otherwise: 'URL to open while no buttons are shown',
 		slug: 'Custom ending',
+		preview: 'What visitors will see',
+		hidden: (n: number) =>
+			n === 1 ? '1 button is not shown at present.' : `${n} buttons are not shown at present.`,
 		saved: 'The page is online.',
 		redirect: 'Redirect visitors instead',
 		redirects: 'The link is redirecting visitors again.',
@@ -40,6 +43,8 @@ export const pageWords = words({
 		add: '加一个按钮',
 		otherwise: '没有按钮可显示时，打开',
 		slug: '短链后缀',
+		preview: '访客看到的样子',
+		hidden: (n: number) => `另有 ${n} 个按钮现在不显示。`,
 		saved: '链接页已上线。',
 		redirect: '不用链接页，直接跳转',
 		redirects: '已改回直接跳转。',

@@ -46,6 +46,8 @@
 			.replace(/\/.*$/, ''),
 	);
 
+	const guestForm = $derived(`${was?.guest_url ?? location.origin}/guest?domain=${host}`);
+
 	async function save() {
 		const known = was?.time_zone && zone === zoneName(was.time_zone) ? was.time_zone : zoneOf(zone); // the list may lack one that was set elsewhere
 		wrongZone = zone.trim() !== '' && !known;
@@ -69,6 +71,9 @@
 			if (fields[text].trim()) {
 				body[text] = fields[text].trim();
 			}
+		}
+		if (!guests && body.root_url === guestForm) {
+			delete body.root_url;
 		}
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(was) };
 		const { data, error: wrong } = await settle(
@@ -150,7 +155,15 @@
 		</p>{/if}
 	<label><input type="checkbox" bind:checked={look} />{w().domains.destinations}</label>
 	<label><input type="checkbox" bind:checked={guests} />{w().domains.guests}</label>
-	{#if guests}<p class="second">{w().domains.guestsHow(`${was?.guest_url ?? location.origin}/guest`)}</p>{/if}
+	{#if guests}
+		<p class="second">{w().domains.guestsHow(`${was?.guest_url ?? location.origin}/guest`)}</p>
+		<label>
+			<input
+				type="checkbox"
+				bind:checked={() => fields.root_url === guestForm, (on) => (fields.root_url = on ? guestForm : '')}
+			/>{w().domains.guestsAtRoot(host)}
+		</label>
+	{/if}
 	{#if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#snippet actions()}
 		<Button onclick={() => (open = false)}>{common().cancel}</Button>

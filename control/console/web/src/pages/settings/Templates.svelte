@@ -6,7 +6,7 @@
 	import { toasts } from '../../app/toast.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import { templates, utmPrefix } from '../../catalog/templates.svelte';
-	import Tiles, { popularApps } from '../../catalog/Tiles.svelte';
+	import Tiles, { popularApps, popularPlatforms } from '../../catalog/Tiles.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Draft from '../../parts/Draft.svelte';
@@ -169,7 +169,7 @@
 					label={fieldName('allow')}
 					bind:chosen={form.allow}
 					all={catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id)}
-					first={['ios', 'android', 'harmonyos', 'desktop', 'browser']}
+					first={popularPlatforms()}
 					low
 				/>
 			</div>

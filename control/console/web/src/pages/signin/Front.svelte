@@ -1,6 +1,7 @@
 <script lang="ts">
 	import type { Snippet } from 'svelte';
 	import Brand from '../../app/Brand.svelte';
+	import { common } from '../../text/common';
 	import { language } from '../../text/language.svelte';
 
 	/** The frame of pages for people who are not signed in. */
@@ -11,6 +12,7 @@
 	<header>
 		<Brand />
 		<div>
+			<a href={language.code === 'zh' ? '/manual/index.zh' : '/manual/index'} target="_blank">{common().help}</a>
 			<button
 				type="button"
 				lang="zh-CN"
@@ -48,6 +50,11 @@
 	header div {
 		display: flex;
 		gap: 1.25rem;
+	}
+	header a {
+		align-self: center;
+		padding-block: 0.625rem;
+		color: var(--soft);
 	}
 	header button {
 		min-height: 2.75rem;

@@ -25,6 +25,8 @@
 	let busy = $state(false);
 	let wrongUser: string | undefined = $state();
 	let error: string | undefined = $state();
+	/** What went wrong, if it was not the password or token. */
+	let failure: unknown = $state.raw();
 	let name: Input = $state();
 	let input: Input = $state();
 
@@ -52,13 +54,9 @@
 		busy = true;
 		const failed = await session.signIn(byToken ? secret : { user: user.trim(), password: secret });
 		busy = false;
-		error = failed
-			? statusOf(failed) === 401
-				? byToken
-					? w().wrong
-					: w().wrongPassword
-				: errorMessage(failed)
-			: undefined;
+		const refusal = byToken ? w().wrong : w().wrongPassword;
+		error = statusOf(failed) === 401 ? refusal : undefined;
+		failure = error ? undefined : failed;
 	}
 
 	async function forgotten() {
@@ -119,8 +117,8 @@
 			autocomplete="current-password"
 			large
 			code={byToken}
-			{error}
-			oninput={() => (error = undefined)}
+			error={error ?? (failure ? errorMessage(failure) : undefined)}
+			oninput={() => (error = failure = undefined)}
 		>
 			<button type="button" class="second" aria-pressed={shown} onclick={() => (shown = !shown)}>
 				{shown ? passwordWords().hide : passwordWords().show}

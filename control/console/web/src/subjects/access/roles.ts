@@ -35,7 +35,7 @@ export const roleWords = words({
 			creator: '只能新建',
 			viewer: '只能查看',
 		} as Record<Kind, string>,
-		from: (template: string) => `，用模板“${template}”`,
+		from: (template: string) => `，用常用设置“${template}”`,
 		everywhere: '全部短链',
 		own: '只有自己建的短链',
 		nothing: '还没有权限',

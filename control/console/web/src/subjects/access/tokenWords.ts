@@ -4,7 +4,7 @@ import { words } from '../../text/language.svelte';
 export const tokenWords = words({
 	en: {
 		tokens: {
-			title: 'Tokens',
+			title: 'Tokens: passwords for programs',
 			add: 'Create a token',
 			name: 'What is it for?',
 			scopes: 'What can it do?',
@@ -45,7 +45,7 @@ export const tokenWords = words({
 	},
 	zh: {
 		tokens: {
-			title: '令牌',
+			title: '令牌：给程序用的密码',
 			add: '新建令牌',
 			name: '用途',
 			scopes: '权限',

@@ -1,4 +1,5 @@
 <script lang="ts">
+	import FileButton from '../../parts/FileButton.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Icon from '../../parts/Icon.svelte';
@@ -14,15 +15,12 @@
 	const own = $derived(value.image.startsWith('data:'));
 	let unread = $state(false);
 
-	async function upload(input: HTMLInputElement) {
-		const file = input.files?.[0];
-		if (file) {
-			const source = URL.createObjectURL(file);
-			const made = await shrink(source, 12_288, [360, 300, 240, 160], ['image/jpeg']); // which all chats can read
-			URL.revokeObjectURL(source);
-			value.image = made || value.image;
-			[unread, input.value] = [!made, ''];
-		}
+	async function upload(file: File) {
+		const source = URL.createObjectURL(file);
+		const made = await shrink(source, 12_288, [360, 300, 240, 160], ['image/jpeg']); // which all chats can read
+		URL.revokeObjectURL(source);
+		value.image = made || value.image;
+		unread = !made;
 	}
 </script>
 
@@ -38,13 +36,7 @@
 			placeholder="https://"
 			error={unread ? pictureWords().noPicture : undefined}
 		/>{/if}
-	<label>
-		{w().preview.upload}<input
-			type="file"
-			accept="image/*"
-			onchange={(event) => void upload(event.currentTarget)}
-		/>
-	</label>
+	<FileButton label={w().preview.upload} accept="image/*" onfile={upload} />
 	{#if own && unread}<p role="alert">{pictureWords().noPicture}</p>{/if}
 	{#if value.title || value.text || value.image}
 		<figure>
@@ -75,11 +67,6 @@
 		margin-bottom: 0.5rem;
 		padding: 0;
 		font-weight: 600;
-	}
-	input {
-		display: block;
-		width: 100%;
-		margin-top: 0.375rem;
 	}
 	.card {
 		display: grid;

@@ -33,7 +33,7 @@
 </script>
 
 <div class="routes">
-	<h3>{w().routes}</h3>
+	{#if value.length}<h3>{w().routes}</h3>{/if}
 	{#each value as route, i (i)}
 		{@const wrong = error(`routes[${i}].to`) ?? error(`routes[${i}].when`)}
 		<div class="route">
@@ -71,7 +71,7 @@
 	{/each}
 	<span class="add">
 		<Button kind="bare" icon="plus" onclick={() => (value = [...value, { when: { platforms: [] }, to: '' }])}>
-			{w().addRoute}
+			{value.length ? w().addRoute : w().routes}
 		</Button>
 	</span>
 </div>

@@ -6,11 +6,14 @@
 	import { linkWords as w } from './words';
 
 	/** Destinations among which visitors are distributed by share; none: all go to the link's own. */
-	let {
-		value = $bindable(),
-		own,
-		error,
-	}: { value: Share[]; own: string; error?: (at: string) => string | undefined } = $props();
+	interface Props {
+		value: Share[];
+		own: string;
+		error?: (at: string) => string | undefined;
+		/** Gets the destination that is left when all others have been removed. */
+		onend: (url: string) => void;
+	}
+	let { value = $bindable(), own, error, onend }: Props = $props();
 
 	const sum = $derived(value.reduce((all, { weight }) => all + weight, 0));
 
@@ -24,8 +27,14 @@
 					{ url: own, weight: 1 },
 					{ url: '', weight: 1 },
 				]);
-	/** One destination alone is no distribution. */
-	const remove = (i: number) => (value = value.length > 2 ? value.filter((_, at) => at !== i) : []);
+
+	function remove(index: number): void {
+		const others = value.filter((_, at) => at !== index);
+		value = others.length > 1 ? others : []; // One destination alone is no distribution.
+		if (others.length === 1 && others[0]?.url) {
+			onend(others[0].url);
+		}
+	}
 </script>
 
 <div class="shares">

@@ -1,4 +1,4 @@
-import { complete, flaw, isTable, many, withSchemes } from './address';
+import { complete, flaw, isList, isTable, many, withSchemes } from './address';
 
 const wrong: string[] = [];
 const expect = (what: string, got: unknown, want: unknown) =>
@@ -33,6 +33,7 @@ for (const [text, ...want] of [
 	[`Spring tea: ${a}\n${b} – Menu`, [a, 'Spring tea', ''], [b, 'Menu', '']],
 	[`Spring tea\t${a}\n${b}\tMenu`, [a, 'Spring tea', ''], [b, 'Menu', '']],
 	[`Spring tea\t${a}\t/tea\n/menu\t${b}\t`, [a, 'Spring tea', 'tea'], [b, '', 'menu']],
+	[`【春茶】戳👉${a}，先到先得\n菜单${b}`, [a, '【春茶】', ''], [b, '菜单', '']],
 ] as const) {
 	expect(
 		text,
@@ -42,6 +43,7 @@ for (const [text, ...want] of [
 }
 for (const [text, url] of [
 	['微信小程序', '微信小程序'],
+	['htps://a.example/tea', 'https://a.example/tea'],
 	['a.example/tea', 'https://a.example/tea'],
 	['localhost/tea', 'https://localhost/tea'],
 	['a，example', 'https://a，example'],
@@ -49,6 +51,9 @@ for (const [text, url] of [
 	expect(text, complete(text), url);
 	expect(`whether ${text} is refused`, !!flaw(text), !url.startsWith('https://') || text.includes('，'));
 }
+expect('a share text of two lines', isList(`【淘宝】${a} 「龙井」\n点击链接直接打开`), false);
+expect('a URL and its channels', isList(`${a}\nmagazine\nradio`), true);
+expect('two URLs, one without a scheme', isList(`Tea ${a}\nb.example/menu`), true);
 if (wrong.length) {
 	throw new Error(wrong.join('\n'));
 }

@@ -1,9 +1,13 @@
 // Parses text that is pasted into the URL field.
+import { shareText } from './shareText';
 
-/** Adds https:// to a URL without a scheme, and mends slips in one: https//, https:/ and https：//. A single word, such as the
+/** Adds https:// to a URL without a scheme, and mends slips in one: htps://, https//, https:/ and https：//. A single word, such as the
  * name of an app, is no URL and stays as it is. */
 export function complete(text: string): string {
-	const trimmed = text.trim().replace(/^(https?)(?::\/(?!\/)|;\/\/|：\/\/|\/\/)/i, '$1://');
+	const trimmed = text
+		.trim()
+		.replace(/^(?:htps|ttps|htttps|hhttps|httpss|htpps|httsp):\/\//i, 'https://')
+		.replace(/^(https?)(?::\/(?!\/)|;\/\/|：\/\/|\/\/)/i, '$1://');
 	if (/^(?!localhost\b)[^.,，;；。、:\s"'<>|\\/?#]+([/?#]|$)/i.test(trimmed)) {
 		return trimmed;
 	}
@@ -49,6 +53,14 @@ export function flaw(text: string): { mark: string; after: string } | undefined 
 const hasScheme = (text: string): boolean => /^[a-z][a-z0-9+.-]*:\/\//i.test(text);
 const looksLikeURL = (text: string): boolean => hasScheme(text) || /^[^\s/]+[.,][^\s/.]{2,}(\/|\?|#|:|$)/.test(text);
 
+/** Whether a pasted text asks for several links, and is not one share text that has several lines. */
+export function isList(text: string): boolean {
+	const lines = rows(text);
+	const beginsWithURL = looksLikeURL(lines[0] ?? '') && !shareText(lines[0] ?? '');
+	const hasOneURL = !!shareText(text) && lines.every((line) => line.includes('://') || !looksLikeURL(line));
+	return lines.length > 1 && (beginsWithURL || text.includes('\t') || !hasOneURL);
+}
+
 /** Whether pasted cells say more than URLs and a title or ending of each, or have a heading. */
 export const isTable = (text: string): boolean => {
 	const cells = text.split(/[\r\n]/)[0]?.split('\t') ?? [];
@@ -85,6 +97,10 @@ export function many(text: string): Row[] {
 		return others.map((channel) => ({ url: first, slug: '', channel }));
 	}
 	return lines.map((line) => {
+		const shared = /[，。【「]|[^\s!-~]https?:/.test(line) && !/\t|(^|\s)\/\S/.test(line) && shareText(line);
+		if (shared) {
+			return { url: shared.url, slug: '', title: shared.title, channel: '' };
+		}
 		const cells = line
 			.split(line.includes('\t') ? '\t' : /\s+/)
 			.map((c) => c.trim())

@@ -2,6 +2,7 @@
 // someone else saved meanwhile.
 import type { Link, Schemas } from '../../api/client';
 import { fromField, toField } from '../../text/local';
+import { complete } from './address';
 import { freeTexts } from './fields.gen';
 import { quotaOf } from './quota';
 import { replaced, type UTMValues } from './utm';
@@ -9,6 +10,8 @@ import { replaced, type UTMValues } from './utm';
 export type Route = Schemas['LinkRoute'];
 export type Share = Required<Schemas['Share']>;
 export type Card = Record<'title' | 'text' | 'image', string>;
+/** The iOS app's link, and the Android app's package, link and fallback. */
+type AppLinks = Record<'ios' | 'package' | 'url' | 'fallback', string>;
 type Texts = Record<(typeof freeTexts)[number]['name'], string>;
 
 export interface Values extends Texts {
@@ -23,6 +26,7 @@ export interface Values extends Texts {
 	fallback_url: string;
 	aliases: string[];
 	split: Share[];
+	deep_links: AppLinks;
 	preview: Card;
 	utm: UTMValues;
 	/** The stored one is never sent: dots stand for it. */
@@ -44,6 +48,7 @@ export const valuesOf = (link: Link): Values => ({
 	fallback_url: link.fallback_url,
 	aliases: [...(link.aliases ?? [])],
 	split: (link.split?.targets ?? []).map((share) => ({ ...share })),
+	deep_links: { ios: link.deep_links?.ios ?? '', package: '', url: '', fallback: '', ...link.deep_links?.android },
 	preview: { title: link.preview?.title ?? '', text: link.preview?.text ?? '', image: link.preview?.image ?? '' },
 	utm: { source: '', medium: '', campaign: '', term: '', content: '', ...link.utm },
 	password: link.has_password ? dots : '',
@@ -59,8 +64,11 @@ export const differing = (a: Values, b: Values): Field[] =>
 
 /** The request body: only the fields that changed. */
 export function patch(from: Values, to: Values): Schemas['LinkPatch'] {
+	const { ios, ...android } = to.deep_links;
 	const all: Record<Field, unknown> = {
 		...to,
+		url: complete(to.url),
+		deep_links: { ios: ios.trim() || null, android: replaced(android) },
 		not_before: fromField(to.not_before) ?? null,
 		not_after: fromField(to.not_after) ?? null,
 		quota: quotaOf(to.quota) ?? null,

@@ -64,6 +64,19 @@ export function show(field: string, value: unknown): string {
 	if (field === 'utm' && typeof value === 'object') {
 		return escapeControls(Object.values(value).filter(Boolean).join(' · ')) || plain().none;
 	}
+	if (field === 'deep_links' && typeof value === 'object') {
+		const { android, ...others } = value as Schemas['DeepLinks'];
+		return (
+			escapeControls(
+				Object.values({ ...others, ...android })
+					.filter(Boolean)
+					.join(' · '),
+			) || plain().none
+		);
+	}
+	if (field === 'click_parameter' && value === 'sclid') {
+		return plain().yes;
+	}
 	if (field === 'week' && typeof value === 'object' && 'entries' in value) {
 		return escapeControls((value as Schemas['Week']).entries?.map((entry) => entry.title).join(', ') ?? '');
 	}

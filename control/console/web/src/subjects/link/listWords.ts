@@ -69,6 +69,7 @@ export const linksWords = words({
 		broken: 'destination unavailable',
 		none: 'No links yet',
 		noneHow: 'Create your first link',
+		noneShared: 'Links will appear here once colleagues create them or share them with you.',
 		notFound: (what: string) => (what ? `No links match “${what}”` : 'No links match'),
 		pick: 'Select',
 		choose: 'Tap to select',
@@ -92,6 +93,9 @@ export const linksWords = words({
 		onlyFirst: (n: number) =>
 			`The file contains only the first ${number(n)} links. To get the others, filter or select them under Links.`,
 		earlier: 'Clicks in the 30 days before that',
+		detours: 'Other destinations',
+		ordersOf: 'Orders in the last 30 days',
+		valueIn: (currency: string) => `Value of these orders${currency && ` (${currency})`}`,
 		done: 'Done',
 		see: 'You can review every change first',
 		addTo: (tag: string) => `Select links, then choose Tag to add the tag “${tag}”.`,
@@ -119,7 +123,7 @@ export const linksWords = words({
 			resume: 'Visitors will be redirected again.',
 			end: 'After that, visitors will be sent to the link’s fallback URL or, if it has none, see a page saying that the link has ended.',
 			move: 'The short links and their QR codes stay the same.',
-			orders: 'Choose this for links to your shop. Their destinations will receive an ID for each click (?sclid=…), so that each order can be credited to its link.',
+			orders: 'Choose this for links to your shop. Each click gets a number, which your shop sends back with the order, so that the order is credited to its link.',
 			delete: 'Visitors will see a page saying that the link does not exist. You can restore the links from the trash.',
 		},
 		to: 'New URL for all',
@@ -130,6 +134,13 @@ export const linksWords = words({
 		endsOn: 'Ends on',
 		preview: 'Show the changes',
 		changes: (n: number) => (n === 1 ? '1 link will change' : `${number(n)} links will change`),
+		unreached: (nobody: number, some: number) =>
+			[
+				nobody && `No visitor of ${nobody === 1 ? '1 link' : `${number(nobody)} links`} will notice.`,
+				some && `Only some visitors of ${some === 1 ? '1 link' : `${number(some)} links`} will notice.`,
+			]
+				.filter(Boolean)
+				.join(' '),
 		nothing: 'There is nothing to change: all of these links are already set this way.',
 		andMore: (n: number) => `and ${number(n)} more`,
 		cannot: (n: number) => `${number(n)} cannot be changed this way`,
@@ -217,6 +228,7 @@ export const linksWords = words({
 		broken: '目标网址打不开',
 		none: '还没有短链',
 		noneHow: '新建第一条',
+		noneShared: '同事新建或共享了短链，就会出现在这里。',
 		notFound: (what: string) => (what ? `没有短链包含“${what}”` : '没有这样的短链'),
 		pick: '选择',
 		choose: '点短链来选中',
@@ -238,6 +250,9 @@ export const linksWords = words({
 		making: '正在准备文件……',
 		onlyFirst: (n: number) => `文件里只有前 ${number(n)} 条短链。其余的请在短链列表里筛选或勾选后再下载。`,
 		earlier: '再前 30 天',
+		detours: '其他去向',
+		ordersOf: '30 天的订单',
+		valueIn: (currency: string) => `订单金额${currency && `（${currency}）`}`,
 		done: '完成',
 		see: '修改前可以先预览',
 		addTo: (tag: string) => `选中短链，再点“标签”，给它们加上“${tag}”。`,
@@ -265,7 +280,7 @@ export const linksWords = words({
 			resume: '访客又能打开。',
 			end: '到时候访客会看到短链已失效，或跳到设好的网址。',
 			move: '短链和二维码都不变。',
-			orders: '适合通往商店的短链：网址后面会带上每次访问的编号（?sclid=…），每一单就能算到带来它的短链上。',
+			orders: '适合通往商店的短链：网址后面会带上每次访问的编号，每一单就能算到带来它的短链上。',
 			delete: '访客会看到短链不存在。短链留在回收站，可以恢复。',
 		},
 		to: '都改到这个网址',
@@ -276,6 +291,9 @@ export const linksWords = words({
 		endsOn: '有效期',
 		preview: '预览改动',
 		changes: (n: number) => `会改 ${number(n)} 条`,
+		unreached: (nobody: number, some: number) =>
+			(nobody ? `其中 ${number(nobody)} 条对访客不生效。` : '') +
+			(some ? `${number(some)} 条只对部分访客生效。` : ''),
 		nothing: '不用改，已经都是这样。',
 		andMore: (n: number) => `还有 ${number(n)} 条`,
 		cannot: (n: number) => `${number(n)} 条不能这样改`,

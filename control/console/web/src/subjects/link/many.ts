@@ -1,10 +1,16 @@
 // Files about many links: a table with their clicks, and their QR codes.
 import { api, type Link, type Schemas } from '../../api/client';
 import { csv, pdf, saved, workbook as workbookOf, zip, type Sheet } from '../../app/files';
+import { session } from '../../app/session.svelte';
 import { withoutScheme } from '../../catalog/catalog.svelte';
+import { labelled } from '../../text/format';
 import { draw, fileName, lastLook, posterSize } from '../qr/code';
 import { wrap } from '../week/week';
+import { detoursOf } from './detours';
+import { fieldName, show } from './fields';
+import { keyOf, ordersOf, type Orders } from './orders';
 import { condition } from './state';
+import { utmParts } from './utm';
 import { linksWords as w } from './listWords';
 
 /** All links that match a filter, up to a number. */
@@ -24,11 +30,15 @@ export async function matching(filter: Schemas['LinkFilter'], most: number): Pro
 	return links;
 }
 
-/** The links with their clicks of 30 days, below the names of the columns. */
-function rowsOf(links: Link[]): (string | number)[][] {
+/** The links with their clicks and orders of 30 days, below the names of the columns. Each currency has a column. */
+export function rowsOf(links: Link[], orders: Map<string, Orders> | undefined): (string | number)[][] {
 	const { link, title, leads, tags, state } = w().columns;
+	const values = (l: Link) => orders?.get(keyOf(l))?.values ?? [];
+	const currencies = [...new Set(links.flatMap(values).map((value) => value.currency))].sort();
+	const amount = (l: Link, currency: string) => values(l).find((value) => value.currency === currency)?.amount ?? 0;
+	const head = [link, title, leads, tags, state, w().clicksOf, w().earlier, w().detours];
 	return [
-		[link, title, leads, tags, state, w().clicksOf, w().earlier],
+		[...head, ...utmParts.map((part) => `utm_${part}`), w().ordersOf, ...currencies.map(w().valueIn)],
 		...links.map((l) => [
 			l.short_url,
 			l.title,
@@ -37,16 +47,32 @@ function rowsOf(links: Link[]): (string | number)[][] {
 			condition(l).text,
 			l.clicks?.people ?? '',
 			l.clicks?.before ?? '',
+			detoursOf(l)
+				.map((detour) => labelled(fieldName(detour), show(detour, l[detour])))
+				.join('; '),
+			...utmParts.map((part) => utmOf(l, part)),
+			orders ? (orders.get(keyOf(l))?.orders ?? 0) : '',
+			...currencies.map((currency) => amount(l, currency)),
 		]),
 	];
 }
 
-export const workbook = (links: Link[]): Promise<Blob> => workbookOf(rowsOf(links), [32, 28, 48, 20, 16, 16, 16]);
+/** A UTM parameter that the link adds, or that was pasted with its URL. */
+function utmOf(link: Link, part: (typeof utmParts)[number]): string {
+	const query = /\?([^#]*)/.exec(link.url)?.[1];
+	return link.utm?.[part] || (new URLSearchParams(query).get(`utm_${part}`) ?? '');
+}
+
+const readRows = async (links: Link[]) => rowsOf(links, session.may('get-results') ? await ordersOf(links) : undefined);
+
+export async function workbook(links: Link[]): Promise<Blob> {
+	const rows = await readRows(links);
+	const widths = [32, 28, 48, 20];
+	return workbookOf(rows, rows[0]?.map((_, column) => widths[column] ?? 18) ?? []);
+}
 
 /** The same as CSV. */
-export function table(links: Link[]): Blob {
-	return csv(rowsOf(links));
-}
+export const table = async (links: Link[]): Promise<Blob> => csv(await readRows(links));
 
 /** Names of the links' pictures, which begin with their titles. They differ even where case does not count. */
 export function namesOf(links: Pick<Link, 'title' | 'slug'>[]): string[] {

@@ -7,7 +7,7 @@ export const moreWords = words({
 		more: 'More',
 		page: 'Make a page with several links',
 		names: {
-			template: 'Template',
+			template: 'Link template',
 			tags: 'Tags',
 			not_after: 'Ends on',
 			quota: 'Click limit',
@@ -24,6 +24,7 @@ export const moreWords = words({
 		},
 		clash: (apps: string) =>
 			`Nobody could open this link: it is limited to ${apps}, but the same visitors are asked to use a browser. Choose each app in only one of the two lists.`,
+		unreached: 'Nobody will go to the URL above: all visitors are split between these destinations.',
 		noSpace: 'None',
 		tagsHint: 'Press Enter to add',
 		fallback: 'If empty, visitors are told that the link has ended.',
@@ -47,7 +48,7 @@ export const moreWords = words({
 		more: '更多',
 		page: '做一个放多条链接的页面',
 		names: {
-			template: '模板',
+			template: '常用设置',
 			tags: '标签',
 			not_after: '有效期',
 			quota: '访问次数上限',
@@ -63,6 +64,7 @@ export const moreWords = words({
 			note: '给同事的备注',
 		},
 		clash: (apps: string) => `这样谁都打不开：只允许${apps}访问，又提示${apps}里的访客改用浏览器。两处只选一处。`,
+		unreached: '没有人会去上面的网址：访客都会按比例分到这些网址。',
 		noSpace: '无',
 		tagsHint: '按回车添加',
 		fallback: '不填则显示说明页',

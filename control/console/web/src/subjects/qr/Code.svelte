@@ -3,6 +3,7 @@
 	import { errorMessage } from '../../api/problem';
 	import { download, inWeChat } from '../../app/download.svelte';
 	import { onlyHere } from '../../catalog/catalog.svelte';
+	import FileButton from '../../parts/FileButton.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -32,7 +33,6 @@
 	let { link, places: known = [], onclose }: { link: Named; places?: string[]; onclose: () => void } = $props();
 
 	const look: Look = $state(lastLook());
-	let file: HTMLInputElement;
 	let size = $state(String(posterSize));
 	let places = $state(untrack(() => [...new Set(known)].filter(Boolean).join('\n')));
 	const typed = $derived(rows(places));
@@ -72,14 +72,10 @@
 		};
 	});
 
-	async function choose() {
-		const chosen = file.files?.[0];
-		const read = chosen ? await logoOf(chosen) : '';
-		[look.logo, error, file.value] = [
-			read || look.logo,
-			chosen && !read ? noticeWords().notPicture : undefined,
-			'',
-		];
+	async function choose(file: File) {
+		const read = await logoOf(file);
+		look.logo = read || look.logo;
+		error = read ? undefined : noticeWords().notPicture;
 	}
 
 	async function drawTyped() {
@@ -122,9 +118,7 @@
 				maxlength={40}
 				help={look.label ? w().labelHow : undefined}
 			/>
-			<label class="logo">
-				{w().logo}<input type="file" accept="image/*" bind:this={file} onchange={choose} />
-			</label>
+			<FileButton label={w().logo} accept="image/*" onfile={choose} />
 			{#if look.logo}<Button kind="bare" onclick={() => (look.logo = '')}>{w().noLogo}</Button>{/if}
 			<label class="size">
 				{w().size}<select bind:value={size}>
@@ -214,7 +208,6 @@
 		border-radius: var(--radius);
 		background: none;
 	}
-	.logo input,
 	select {
 		display: block;
 		width: 100%;

@@ -5,18 +5,18 @@
 	import { settle } from '../../../api/settle';
 	import { keep, recall } from '../../../app/draft';
 	import { toWrong } from '../../../app/focus';
-	import { linkPath } from '../../../app/route.svelte';
 	import { toasts } from '../../../app/toast.svelte';
 	import { catalog } from '../../../catalog/catalog.svelte';
 	import { spaces } from '../../../catalog/spaces.svelte';
-	import Tiles, { popularApps } from '../../../catalog/Tiles.svelte';
+	import Tiles, { popularApps, popularPlatforms } from '../../../catalog/Tiles.svelte';
 	import Button from '../../../parts/Button.svelte';
 	import Fold from '../../../parts/Fold.svelte';
 	import Field from '../../../parts/Field.svelte';
 	import Note from '../../../parts/Note.svelte';
 	import Tags from '../../../parts/Tags.svelte';
 	import Unsaved from '../../../parts/Unsaved.svelte';
-	import { escapeControls, listed } from '../../../text/format';
+	import { listed } from '../../../text/format';
+	import { language } from '../../../text/language.svelte';
 	import { who } from '../../../text/who';
 	import Choice from '../../../parts/Choice.svelte';
 	import { fieldName, show } from '../../../subjects/link/fields';
@@ -25,6 +25,8 @@
 	import { wrongQuota } from '../../../subjects/link/quota';
 	import UTM from '../../../subjects/link/UTM.svelte';
 	import ConflictChoice from './ConflictChoice.svelte';
+	import OrderTracking from './OrderTracking.svelte';
+	import Where from './Where.svelte';
 	import {
 		compare,
 		differing,
@@ -36,8 +38,6 @@
 		type Values,
 	} from '../../../subjects/link/edit';
 	import Preview from '../../../subjects/link/Preview.svelte';
-	import Routes from '../../../subjects/link/Routes.svelte';
-	import Shares from '../../../subjects/link/Shares.svelte';
 	import { linkWords as w } from '../../../subjects/link/words';
 
 	let {
@@ -52,9 +52,9 @@
 		recall(draft, { revision: link.revision, base: valuesOf(link), typed: {} as Partial<Values>, at: '' }),
 	);
 	/** The version that changes are compared with, and its revision. */
-	let base: Values = $state.raw(begun.base);
+	let base: Values = $state.raw({ ...untrack(() => valuesOf(link)), ...begun.base }); // An older draft lacks newer fields.
 	let revision = $state(begun.revision);
-	let values: Values = $state({ ...begun.base, ...begun.typed });
+	let values: Values = $state({ ...structuredClone(untrack(() => base)), ...begun.typed });
 	/** When the changes were typed that are here from an earlier visit and were not saved; empty: there are none. */
 	let left = $state(Object.keys(begun.typed).length ? begun.at || untrack(() => link.updated_at) : '');
 	let conflict: Conflict | undefined = $state.raw();
@@ -65,19 +65,9 @@
 	const others = $derived(catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id));
 	const changed = $derived(differing(base, values));
 	/** For those who connect other programs. */
-	const technical = ['external_id', 'click_parameter'];
+	const technical = ['external_id'];
 	/** Fields that few links have. */
-	const folded = [
-		'not_before',
-		'password',
-		'utm',
-		'preview',
-		'split',
-		'allow',
-		'aliases',
-		'external_id',
-		'click_parameter',
-	] as const;
+	const folded = ['not_before', 'password', 'utm', 'preview', 'allow', 'aliases', 'external_id'] as const;
 	const rare = $derived(
 		folded.filter(
 			(field) => show(field, field === 'password' ? link.has_password : link[field]) !== show(field, null),
@@ -168,8 +158,6 @@
 		conflict = found;
 	}
 
-	const pagePath = $derived(`${linkPath(link.domain, link.slug)}/page`);
-
 	async function choose(keepMine: Name[]) {
 		if (conflict) {
 			const merged = merge(conflict, $state.snapshot(values), keepMine);
@@ -182,17 +170,23 @@
 </script>
 
 {#snippet free({ name, lines }: (typeof freeTexts)[number])}
-	{#if name !== 'space'}
-		<Field
-			label={fieldName(name)}
-			{lines}
-			bind:value={values[name]}
-			error={errors(name)}
-			help={name === 'click_parameter' ? w().clickHow : undefined}
-		/>
+	{#if name === 'click_parameter'}
+		<OrderTracking bind:value={values.click_parameter} error={errors(name)} />
+	{:else if name !== 'space'}
+		<Field label={fieldName(name)} {lines} bind:value={values[name]} error={errors(name)} />
 	{:else if spaces.all.length}
 		<Choice label={fieldName(name)} options={[['', w().noSpace], ...spaces.options]} bind:value={values.space} />
 	{/if}
+{/snippet}
+
+{#snippet guarded()}
+	<Tiles
+		label={fieldName('guard')}
+		bind:chosen={values.guard}
+		all={catalog.apps}
+		first={popularApps().slice(0, 6)}
+		low
+	/>
 {/snippet}
 
 <form bind:this={form} onsubmit={save} oninput={() => (failed = undefined)} aria-label={w().edit}>
@@ -204,28 +198,18 @@
 			{#if left && changed.length}
 				<Unsaved at={left} fields={listed(changed.map(fieldName))} ondiscard={() => take(link)} />
 			{/if}
-			<Field
-				label={fieldName('url')}
-				wraps
-				inputmode="url"
-				bind:value={values.url}
-				error={errors('url')}
-				hint={changed.includes('url') ? w().changed : undefined}
-				help={changed.includes('url') ? w().was(escapeControls(base.url)) : undefined}
-			/>
-			{#if link.page}<a class="way" href={pagePath}>{w().editPage}</a>{/if}
+			<Where {link} {base} bind:values error={(at) => fieldError(failed, at)} />
 			{#if !link.live}
-				<Routes bind:value={values.routes} error={(at) => fieldError(failed, at)} />
-				<div>
-					<h3>{fieldName('guard')}</h3>
-					<Tiles
-						label={fieldName('guard')}
-						bind:chosen={values.guard}
-						all={catalog.apps}
-						first={popularApps().slice(0, 6)}
-						low
-					/>
-				</div>
+				{#if language.code === 'zh'}
+					<div>
+						<h3>{fieldName('guard')}</h3>
+						{@render guarded()}
+					</div>
+				{:else}
+					<Fold title={fieldName('guard')} summary={values.guard.length ? show('guard', values.guard) : ''}>
+						{@render guarded()}
+					</Fold>
+				{/if}
 			{/if}
 			<div class="two">
 				<Field
@@ -256,7 +240,7 @@
 			<Tags label={fieldName('tags')} bind:value={values.tags} />
 			<Fold
 				title={moreWords().more}
-				summary={listed((rare.length ? rare : (['not_before', 'password', 'split'] as const)).map(fieldName))}
+				summary={listed((rare.length ? rare : (['not_before', 'password', 'utm'] as const)).map(fieldName))}
 				bind:open={more}
 			>
 				<Field
@@ -274,18 +258,13 @@
 				<UTM bind:value={values.utm} />
 				<Preview bind:value={values.preview} />
 				{#if !link.live}
-					{#if !link.page && !link.week}<a class="way" href={pagePath}>{w().makePage}</a>{/if}
-					<div>
-						<h3>{fieldName('split')}</h3>
-						<Shares bind:value={values.split} own={values.url} error={(at) => fieldError(failed, at)} />
-					</div>
 					<div>
 						<h3>{fieldName('allow')}</h3>
 						<Tiles
 							label={fieldName('allow')}
 							bind:chosen={values.allow}
 							all={others}
-							first={['ios', 'android', 'harmonyos', 'desktop', 'browser']}
+							first={popularPlatforms()}
 							low
 						/>
 						{#if errors('allow')}<Note kind="bad">{clash(values) ?? errors('allow')}</Note>{/if}
@@ -330,11 +309,6 @@
 		display: grid;
 		grid-template-columns: repeat(auto-fit, minmax(15rem, 1fr));
 		gap: 0.75rem;
-	}
-	.way {
-		padding: 0;
-		border: 0;
-		background: none;
 	}
 	footer {
 		position: sticky;

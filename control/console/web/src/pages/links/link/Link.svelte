@@ -20,7 +20,9 @@
 	import Note from '../../../parts/Note.svelte';
 	import State from '../../../parts/State.svelte';
 	import { common } from '../../../text/common';
-	import { day, escapeControls } from '../../../text/format';
+	import { day, escapeControls, labelled } from '../../../text/format';
+	import { detoursOf } from '../../../subjects/link/detours';
+	import { fieldName, show } from '../../../subjects/link/fields';
 	import { who } from '../../../text/who';
 	import { condition } from '../../../subjects/link/state';
 	import { linksWords } from '../../../subjects/link/listWords';
@@ -86,7 +88,7 @@
 	/** On phones, the form is below all figures. */
 	function toForm() {
 		form?.scrollIntoView();
-		form?.querySelector('textarea')?.focus({ preventScroll: true });
+		form?.querySelector<HTMLElement>('textarea, input')?.focus({ preventScroll: true });
 	}
 
 	async function set(state: 'active' | 'paused') {
@@ -192,7 +194,10 @@
 						onsave={(saved) => (link = saved)}
 					/>{/key}{:else}<section>
 					<h2>{linksWords().columns.leads}</h2>
-					<p>{escapeControls(link.url)}</p>
+					{#if !link.split && !link.page && !link.live}<p>{escapeControls(link.url)}</p>{/if}
+					{#each detoursOf(link) as detour (detour)}<p>
+							{labelled(fieldName(detour), show(detour, link[detour]))}
+						</p>{/each}
 				</section>{/if}
 			<History {link} onchange={(changed) => (link = changed)} onversions={(all) => (versions = all)} />
 		</aside>

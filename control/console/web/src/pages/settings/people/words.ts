@@ -70,7 +70,7 @@ export const peopleWords = words({
 			link: 'Invitation link',
 			local: 'Only this computer can open this link',
 			localHow:
-				'To invite colleagues on other computers, start the server with suodi serve --console-url and an address that they can reach. Then invite them again.',
+				'Ask whoever runs the server to give it an address that your colleagues can reach; the manual’s page on people says how. Then invite them again.',
 		},
 		roles: {
 			title: (name: string) => `${name}’s role`,
@@ -88,7 +88,7 @@ export const peopleWords = words({
 				`They will be signed out everywhere immediately. ${links === 1 ? 'Their link' : links ? `Their ${number(links)} links` : 'Their links'} will keep working, and their name will stay in the history.`,
 			none: 'They will be signed out everywhere immediately. They have not created any links. Their name will stay in the history.',
 			to: 'Who will take over the links?',
-			nobody: 'Nobody in particular',
+			nobody: 'admin and the other owners',
 			later: 'Visitors will not notice.',
 			forget: 'Erase their name everywhere, including in the history. This cannot be undone',
 			verb: 'Remove',
@@ -112,7 +112,7 @@ export const peopleWords = words({
 	},
 	zh: {
 		title: '同事',
-		spaces: '空间',
+		spaces: '空间（门店、品牌或客户）',
 		count: (people: string, spaces: number) => `${people} 人${spaces ? `，${number(spaces)} 个空间` : ''}`,
 		columns: ['名字', '权限', '范围', '最近使用', '短链'],
 		find: '按名字或邮箱查找',
@@ -158,8 +158,8 @@ export const peopleWords = words({
 				creator: ['只能新建', '只能看到自己建的，没有数据'],
 				viewer: ['只能查看', '能看到所有短链、群和数据'],
 			} as Record<Kind, [string, string]>,
-			template: '模板',
-			noTemplate: '不用模板',
+			template: '常用设置',
+			noTemplate: '不用',
 			tags: '给这些短链都加标签',
 			ready: '邀请已生成',
 			how: (day: string) => `发到任何聊天里。只能用一次，${day}前有效。`,
@@ -171,7 +171,7 @@ export const peopleWords = words({
 			link: '邀请链接',
 			local: '只有这台电脑能打开这个链接',
 			localHow:
-				'要邀请其他地方的同事，先让装服务器的人设置大家都能打开的网址（suodi serve --console-url），再重新邀请。',
+				'要邀请其他地方的同事，先让装服务器的人设置大家都能打开的网址（手册的 People 一页有说明），再重新邀请。',
 		},
 		roles: {
 			title: (name: string) => `${name} 的权限`,
@@ -189,7 +189,7 @@ export const peopleWords = words({
 				`所有登录会立即退出。${links === undefined ? '' : `${number(links)} 条`}短链照常使用，修改记录里保留名字。`,
 			none: '所有登录会立即退出。名下没有短链，修改记录里保留名字。',
 			to: '短链交给谁？',
-			nobody: '不指定',
+			nobody: 'admin 和其他所有者',
 			later: '访客不受影响。',
 			forget: '删除名字，修改记录里也不留，不能恢复',
 			verb: '移除',
