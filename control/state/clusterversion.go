@@ -81,6 +81,9 @@ const (
 	resetLinkVersion = 8 // links to reset a password end when the password or the address changes
 
 	PlacesVersion = 8 // campaigns and partners belong to a place, and what acts later has an author
+
+	RecipientsVersion  = 8 // campaigns have their own recipients of reports
+	formerTopicVersion = 8 // live codes know the former names of their topics
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -200,6 +203,9 @@ func linkVersion(l *statepb.Link) uint32 {
 	}
 	if strings.HasPrefix(l.GetPreview().GetImage(), "data:") {
 		required = cardPictureVersion
+	}
+	if len(l.GetLive().GetFormerTopics()) > 0 {
+		required = formerTopicVersion
 	}
 	for _, f := range versionedFields {
 		if f.version > required && l.ProtoReflect().Has(f.FieldDescriptor) {

@@ -27,6 +27,9 @@ func fromLive(l *link.Live) *statepb.Live {
 			Counted: seconds(s.Counted), Since: seconds(s.Since), Ends: seconds(s.Ends), Paused: s.Paused, Daily: s.Daily, Care: s.Care, Cared: seconds(s.Cared),
 		})
 	}
+	for _, former := range l.FormerTopics {
+		stored.FormerTopics = append(stored.FormerTopics, &statepb.FormerTopic{Name: former.Name, Topic: former.Topic})
+	}
 	return stored
 }
 
@@ -43,6 +46,9 @@ func toLive(stored *statepb.Live) *link.Live {
 			ID: s.GetId(), Name: s.GetName(), URL: s.GetUrl(), Topic: s.GetTopic(), Size: s.GetSize(), Members: s.GetMembers(),
 			Counted: moment(s.GetCounted()), Since: moment(s.GetSince()), Ends: moment(s.GetEnds()), Paused: s.GetPaused(), Daily: s.GetDaily(), Care: s.GetCare(), Cared: moment(s.GetCared()),
 		})
+	}
+	for _, former := range stored.GetFormerTopics() {
+		l.FormerTopics = append(l.FormerTopics, link.FormerTopic{Name: former.GetName(), Topic: former.GetTopic()})
 	}
 	return l
 }

@@ -234,6 +234,9 @@ func (d *digest) fields(stored *statepb.Link) {
 			}
 			d.part("paused", s.GetPaused())
 		}
+		for _, former := range live.GetFormerTopics() {
+			d.part("former topic", true, former.GetName(), former.GetTopic())
+		}
 	}
 	if week := stored.GetWeek(); week != nil {
 		d.part("week", true)

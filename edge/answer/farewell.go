@@ -40,7 +40,7 @@ func (v *visit) sayFarewell() flow {
 	if !isLiveCode {
 		return proceed
 	}
-	data := page.Data{Lang: v.language()}
+	data := page.Data{Lang: v.language(), Reason: v.farewellReason}
 	result := v.farewell
 	if result == outcomeNone && v.isLinkOver() {
 		_, message := code.Next()

@@ -95,6 +95,7 @@ func (v *visit) showGroup() flow {
 // readTopic reads what the visitor asks for, and for which of the groups' topics.
 func (g *groupVisit) readTopic() {
 	chosen, poster, source := g.readQuery()
+	poster = string(g.record.CurrentTopic([]byte(poster)))
 	for group := g.code.Slots(); group.Next(); {
 		if topicOf(group.Topic) == chosen {
 			g.topic = chosen
@@ -173,6 +174,16 @@ func topicOf(text []byte) uint32 {
 		return 0
 	}
 	return max(1, crc32.ChecksumIEEE(text))
+}
+
+// topicName returns the text of the visitor's topic, or nothing.
+func (g *groupVisit) topicName() string {
+	for group := g.code.Slots(); g.topic != 0 && group.Next(); {
+		if topicOf(group.Topic) == g.topic {
+			return string(group.Topic)
+		}
+	}
+	return ""
 }
 
 // needsScan reports whether a browser cannot open a code's URL: WeChat groups can only be joined by scanning the code.

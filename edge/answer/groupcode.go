@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"suodi/control/protocol/link"
+	"suodi/edge/page"
 )
 
 // shownCookie has the group that the visitor was last shown on the domain, as the live code's escaped slug, a dot and
@@ -13,7 +14,8 @@ import (
 const shownCookie = "suodi-shown"
 
 // answerCode answers with the code of the visitor's group, or of the first group with a free place, which is taken.
-// Without one, it is the code of a group that the visitor could not join, or else one with the link's destination.
+// Without one, it is the code of a group that the visitor could not join, or else, unless the groups
+// have topics, one with the link's destination.
 func (g *groupVisit) answerCode() flow {
 	group := g.findGroup(g.keptGroup)
 	if group == nil {
@@ -24,6 +26,9 @@ func (g *groupVisit) answerCode() flow {
 	}
 	for i := 0; group == nil && i < len(g.skipped); i++ {
 		group = g.findGroup(g.skipped[i]) // the visitor took a place when it was first shown
+	}
+	if group == nil && (g.hasTopics || g.topic != 0) {
+		return g.answerNoCode()
 	}
 	codeURL := g.record.Destination()
 	if group != nil {
@@ -41,6 +46,16 @@ func (g *groupVisit) answerCode() flow {
 		return g.send(statusNotFound, cacheNever, outcomeGroupCode)
 	}
 	g.response.setBody("image/png", picture)
+	return g.send(statusOK, cacheNever, outcomeGroupCode)
+}
+
+// answerNoCode answers a visitor whose page has promised the code of a branch's group, of which there is none after
+// all. The link's destination is no such group, and must not pass for one.
+func (g *groupVisit) answerNoCode() flow {
+	if string(g.ask) == askOpen {
+		return g.redirectToPage(g.topic)
+	}
+	g.response.setBody("image/svg+xml", []byte(page.NoCode[g.language()]))
 	return g.send(statusOK, cacheNever, outcomeGroupCode)
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"strings"
 
 	"suodi/control/protocol/link"
 	"suodi/edge/page"
@@ -23,17 +24,21 @@ func (g *groupVisit) showLivePage() flow {
 	g.setCard(&data)
 	mayChoose := g.hasTopics && !g.byPoster
 	if mayChoose && (g.topic == 0 || string(g.ask) == askChoose) {
-		if topics := g.openTopics(); len(topics) > 0 {
+		if topics := g.offeredTopics(); len(topics) > 0 {
 			data.Choices = page.NewChoices(topics)
 			return g.show(page.Live, g.pageOutcome(), &data)
 		}
 	}
 	hasOpen, hasSkipped := g.availableGroups()
 	if !hasOpen && !hasSkipped {
-		if g.byPoster {
+		if g.byPoster || g.topic != 0 && g.ask != nil {
 			g.farewell = g.pageOutcome()
+			g.farewellReason = page.CannotJoin(data.Lang, g.topicName(), g.hasWorkingGroup())
 		}
 		return proceed
+	}
+	if branch := g.topicName(); branch != "" {
+		data.Title = strings.TrimSuffix(branch+" · "+data.Title, " · ")
 	}
 	data.Again = !hasOpen
 	data.Code = groupQuery(askCode, g.topic)
@@ -46,18 +51,23 @@ func (g *groupVisit) showLivePage() flow {
 	return g.show(page.Live, g.pageOutcome(), &data)
 }
 
-// openTopics returns the topics for which there is a code to show.
-func (g *groupVisit) openTopics() (topics []page.Choice) {
+// offeredTopics returns the topics to choose from, or none if there is no code to show for any. Those whose groups are
+// full are among them, so that their visitors are told so instead of missing their branch.
+func (g *groupVisit) offeredTopics() (topics []page.Choice) {
+	hasCode := false
 	for group := g.code.Slots(); group.Next(); {
 		topic := string(group.Topic)
-		listed := slices.ContainsFunc(topics, func(choice page.Choice) bool { return choice.Text == topic })
-		if topic == "" || listed {
+		if topic == "" || !g.works(&group) {
 			continue
 		}
-		if g.hasSkipped(&group) && g.works(&group) || g.mayHavePlaces(&group) {
+		hasCode = hasCode || g.hasSkipped(&group) || g.mayHavePlaces(&group)
+		if !slices.ContainsFunc(topics, func(choice page.Choice) bool { return choice.Text == topic }) {
 			query := groupQuery("", topicOf(group.Topic)) + string(g.keptQuery)
 			topics = append(topics, page.Choice{Text: topic, Query: query})
 		}
+	}
+	if !hasCode {
+		return nil
 	}
 	return topics
 }
@@ -75,6 +85,16 @@ func (g *groupVisit) availableGroups() (hasOpen, hasSkipped bool) {
 		}
 	}
 	return hasOpen, hasSkipped
+}
+
+// hasWorkingGroup reports whether the code of a group for the visitor works, whether the group has places or not.
+func (g *groupVisit) hasWorkingGroup() bool {
+	for group := g.code.Slots(); group.Next(); {
+		if g.isForVisitor(&group) && g.works(&group) {
+			return true
+		}
+	}
+	return false
 }
 
 // pageOutcome makes the page count as a click on the visitor's first request, and not on later steps.

@@ -68,11 +68,12 @@ type visitState struct {
 	awaited         awaited
 
 	// How it ends.
-	outcome    outcome
-	farewell   outcome // of a visit by the poster of a topic whose groups are closed; else outcomeNone
-	declined   bool    // AnswerAtOnce leaves the visit to Answer
-	burstKnown bool    // it has been asked whether the visitor opens many links
-	inBurst    bool    // the visitor does
+	outcome        outcome
+	farewell       outcome // of a visit by the poster of a topic whose groups are closed; else outcomeNone
+	farewellReason string  // why that visitor cannot join
+	declined       bool    // AnswerAtOnce leaves the visit to Answer
+	burstKnown     bool    // it has been asked whether the visitor opens many links
+	inBurst        bool    // the visitor does
 }
 
 // buffers are a slot's room for what its visits compose.

@@ -35,3 +35,17 @@ func NewLinks(all []Choice, brand *Brand) *Choices {
 	}
 	return &Choices{string(b)}
 }
+
+// The parts of NoCode around its two lines.
+const (
+	noCodeHead = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 264 264" font-family="sans-serif" ` +
+		`font-size="16" text-anchor="middle"><rect width="264" height="264" fill="#fff"/><text x="132" y="122">`
+	noCodeBreak = `</text><text x="132" y="152">`
+	noCodeFoot  = `</text></svg>`
+)
+
+// NoCode is the picture, as SVG, that Live has in place of a code if its last group has filled up meanwhile.
+var NoCode = [languages]string{
+	English: noCodeHead + "This group is full or closed." + noCodeBreak + "Ask the staff to add you." + noCodeFoot,
+	Chinese: noCodeHead + "这个群已满或已关闭" + noCodeBreak + "请找店员拉你进群" + noCodeFoot,
+}

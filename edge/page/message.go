@@ -18,6 +18,19 @@ var ByInvitation = [languages]string{
 	Chinese: "入群需要邀请。已经收到邀请的，请打开邀请里的链接；还没有的，可以向店铺要。",
 }
 
+// CannotJoin returns the reason that Closed gives the visitors of a branch whose groups are full, or have no code.
+func CannotJoin(lang Lang, branch string, isFull bool) string {
+	switch {
+	case lang == Chinese && isFull:
+		return branch + "的群已经满了。请找店员加好友，请对方拉你进群；也可以过几天再扫。"
+	case lang == Chinese:
+		return branch + "的群暂时没有能用的二维码。请找店员加好友，请对方拉你进群；也可以稍后再扫。"
+	case isFull:
+		return "The group of " + branch + " is full. Ask the staff there to add you, or scan again in a few days."
+	}
+	return "The group of " + branch + " has no working code at the moment. Ask the staff there to add you, or scan again later."
+}
+
 // messages are the texts of every page without its own template. They state
 // facts and blame nobody; Expired must fit links that expired, were archived or
 // used up, and BadRequest must fit 400, 414 and 431.

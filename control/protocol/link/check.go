@@ -104,6 +104,11 @@ func checkSection(section, flags byte, body []byte) error {
 		if err := checkPage(body); err != nil {
 			return err
 		}
+	case sectionFormerTopics:
+		must = 0
+		if err := checkFormerTopics(body); err != nil {
+			return err
+		}
 	case sectionForward, sectionUTM:
 		if err := checkForwarding(section, body); err != nil {
 			return err
@@ -162,6 +167,8 @@ func checkHead(b []byte) error {
 		return malformed("its expiry is negative")
 	case r.Destination() == nil:
 		return malformed("it has no destination")
+	case r.Kind() != KindLive && r.section(sectionFormerTopics) != nil:
+		return malformed("it has former topics, but no live code")
 	case (r.Kind() == KindLive) != (r.section(sectionLive) != nil):
 		return malformed("its kind does not match its sections")
 	case r[offFlags] != flagsOfSections(b):

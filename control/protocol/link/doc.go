@@ -96,6 +96,8 @@
 //	                           from which it is shown, i64 unix second from which it no longer is, 0 = never, then
 //	                           title, URL and picture, each after its length as u16. Such records also have section
 //	                           6, at least 1
+//	  24 no   former topics    of a live code, for each: the former name and the present one, each after its length
+//	                           as u8. An edge that skips it lets the visitors of an old poster choose their topic
 //
 // An empty set, an empty URL and everything else that is not used has no section, so that equal
 // links have equal bytes. Edges may skip the fallback: one that does not know it answers 410

@@ -38,6 +38,8 @@ type Live struct {
 	Rules    string `json:"rules,omitempty" doc:"Group rules, for the staff who look after the groups, at most 2,000 characters. Visitors do not see them."`
 	Welcome  string `json:"welcome,omitempty" doc:"Welcome text that staff send to new members, at most 500 characters."`
 	Pass     bool   `json:"pass,omitempty" doc:"Only visitors with a pass see a code, such as members of a paid group; others go to url. The shop issues passes."`
+
+	FormerTopics []FormerTopic `json:"former_topics,omitempty" maxItems:"64" doc:"Names that topics had before they were renamed, so that printed posters keep working. They are added and kept automatically."`
 }
 
 // Slot is one group behind a live code.
@@ -89,6 +91,7 @@ func (l *Link) InheritLive(before *Link, now time.Time) {
 	// Too many are refused, whatever their IDs.
 	if l.Live != nil && len(l.Live.Slots) <= MaxSlots {
 		l.Live.inherit(before.Live, &l.LastSlot, now.UTC().Truncate(time.Second))
+		l.Live.inheritTopics(before.Live)
 	}
 	if l.Page != nil && len(l.Page.Buttons) <= maxButtons {
 		l.Page.inherit(before.buttons(), &l.LastSlot)
@@ -215,6 +218,7 @@ func (l *Link) normalizeLive(p *Problems, policy DestinationPolicy) {
 		}
 		live.Slots[i] = s
 	}
+	live.normalizeFormerTopics(p)
 	l.Live = &live
 }
 

@@ -30,6 +30,7 @@ type LiveFields struct {
 	PassKey        string // "": no pass is needed
 	Keep           int    // days
 	Slots          []SlotFields
+	FormerTopics   []FormerTopic
 }
 
 // SlotFields is a group in a record: one that has a code and is not paused, or one with a topic, which may be on
@@ -64,6 +65,7 @@ func (l *Link) liveFields() *LiveFields {
 		return nil
 	}
 	f := &LiveFields{Title: l.Title, Notice: l.Live.Notice, Next: string(l.Live.Next), Farewell: l.Live.Farewell, Keep: l.Live.Keep}
+	f.FormerTopics = l.Live.FormerTopics
 	if l.Live.Pass {
 		f.PassKey = l.PassKey
 	}
@@ -203,7 +205,7 @@ func (r Record) liveFields() *LiveFields {
 	texts, _ := c.texts()
 	f := &LiveFields{
 		Title: string(texts[liveTitle]), Notice: string(texts[liveNotice]), Next: string(texts[liveNext]), Farewell: string(texts[liveFarewell]),
-		PassKey: string(texts[livePassKey]), Keep: int(c.body[0]),
+		PassKey: string(texts[livePassKey]), Keep: int(c.body[0]), FormerTopics: r.formerTopics(),
 	}
 	for s := c.Slots(); s.Next(); {
 		f.Slots = append(f.Slots, SlotFields{s.ID, s.Size, s.Members, s.Counted, s.Since, s.Daily, s.Ends, string(s.Topic), string(s.URL)})

@@ -58,6 +58,7 @@ const (
 	sectionLive         = 21
 	sectionLabels       = 22 // read where a filter asks for it, and checked then
 	sectionPage         = 23
+	sectionFormerTopics = 24
 
 	flagSets       = 1 << 0 // in the record's head
 	flagFilters    = 1 << 1 // the same
@@ -69,7 +70,7 @@ const (
 	setBytes       = 32
 	flagsExtra     = flagGates | flagTargets | flagForwarding | flagShown
 	knownFlags     = flagSets | flagFilters | flagsExtra
-	lastSection    = sectionPage
+	lastSection    = sectionFormerTopics
 )
 
 // groupFlags maps each section to the flag of the head that is set when it

@@ -169,7 +169,7 @@ func (f *RecordFields) appendSections(b []byte) (_ []byte, err error) {
 		b = append(appendSectionHead(b, sectionLabels, 0, 1+len(f.Campaign)+len(tags)), byte(len(f.Campaign)))
 		b = append(append(b, f.Campaign...), tags...)
 	}
-	return appendPage(b, f.Page), nil
+	return appendFormerTopics(appendPage(b, f.Page), f.Live)
 }
 
 func appendSectionHead(b []byte, section, flags byte, length int) []byte {

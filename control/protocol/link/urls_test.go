@@ -27,7 +27,8 @@ func TestURLs(t *testing.T) {
 	want := []string{
 		".Aliases", ".Allow", ".BanReason", ".Campaign", ".ClickParameter", ".CreatedBy", ".DeepLinks.Android.Package", ".Domain", ".ExternalID", ".Filters.Filter",
 		".Forward.Default", ".Forward.Query", ".Guard", ".ID",
-		".Live.Farewell", ".Live.Kind", ".Live.Next", ".Live.Notice", ".Live.Rules", ".Live.Slots.Care", ".Live.Slots.Name", ".Live.Slots.Topic", ".Live.Welcome",
+		".Live.Farewell", ".Live.FormerTopics.Name", ".Live.FormerTopics.Topic",
+		".Live.Kind", ".Live.Next", ".Live.Notice", ".Live.Rules", ".Live.Slots.Care", ".Live.Slots.Name", ".Live.Slots.Topic", ".Live.Welcome",
 		".Note", ".Page.Buttons.Picture", ".Page.Buttons.Title", ".Page.Text", ".PassKey", ".PasswordHash", ".Preview.Image", ".Preview.Text", ".Preview.Title",
 		".Quota.WhenUnsure", ".Routes.When.Countries", ".Routes.When.Devices", ".Routes.When.Hours", ".Routes.When.Languages",
 		".Routes.When.OS", ".Routes.When.Platforms", ".Routes.When.Visit", ".Routes.When.Weekdays", ".Routes.When.Zone", ".Slug", ".Space",

@@ -5751,11 +5751,12 @@ func (x *DeleteTemplate) GetExpected() *feedpb.Revision {
 
 // PutCampaign saves a campaign under its name.
 type PutCampaign struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Campaign      *Campaign              `protobuf:"bytes,1,opt,name=campaign,proto3" json:"campaign,omitempty"`
-	Expected      *feedpb.Revision       `protobuf:"bytes,2,opt,name=expected,proto3" json:"expected,omitempty"` // as in PutDomain
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Campaign       *Campaign              `protobuf:"bytes,1,opt,name=campaign,proto3" json:"campaign,omitempty"`
+	Expected       *feedpb.Revision       `protobuf:"bytes,2,opt,name=expected,proto3" json:"expected,omitempty"`                                    // as in PutDomain
+	SetsRecipients bool                   `protobuf:"varint,3,opt,name=sets_recipients,json=setsRecipients,proto3" json:"sets_recipients,omitempty"` // false: the campaign keeps those that it has
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *PutCampaign) Reset() {
@@ -5800,6 +5801,13 @@ func (x *PutCampaign) GetExpected() *feedpb.Revision {
 		return x.Expected
 	}
 	return nil
+}
+
+func (x *PutCampaign) GetSetsRecipients() bool {
+	if x != nil {
+		return x.SetsRecipients
+	}
+	return false
 }
 
 type DeleteCampaign struct {
@@ -5962,11 +5970,12 @@ func (x *DeleteShare) GetExpected() *feedpb.Revision {
 // Announce sends an event about a campaign or a domain, once a day.
 type Announce struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	About         string                 `protobuf:"bytes,1,opt,name=about,proto3" json:"about,omitempty"` // what is announced once a day
-	Day           int64                  `protobuf:"varint,2,opt,name=day,proto3" json:"day,omitempty"`    // Unix days, in the domain's time zone
-	Type          string                 `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`   // of the event
-	Link          *EventLink             `protobuf:"bytes,4,opt,name=link,proto3" json:"link,omitempty"`   // what it says
-	Tags          []string               `protobuf:"bytes,5,rep,name=tags,proto3" json:"tags,omitempty"`   // for webhooks that want those of a tag
+	About         string                 `protobuf:"bytes,1,opt,name=about,proto3" json:"about,omitempty"`       // what is announced once a day
+	Day           int64                  `protobuf:"varint,2,opt,name=day,proto3" json:"day,omitempty"`          // Unix days, in the domain's time zone
+	Type          string                 `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`         // of the event
+	Link          *EventLink             `protobuf:"bytes,4,opt,name=link,proto3" json:"link,omitempty"`         // what it says
+	Tags          []string               `protobuf:"bytes,5,rep,name=tags,proto3" json:"tags,omitempty"`         // for webhooks that want those of a tag
+	Campaign      string                 `protobuf:"bytes,6,opt,name=campaign,proto3" json:"campaign,omitempty"` // name of the campaign whose own recipients get it, too; empty: none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6034,6 +6043,13 @@ func (x *Announce) GetTags() []string {
 		return x.Tags
 	}
 	return nil
+}
+
+func (x *Announce) GetCampaign() string {
+	if x != nil {
+		return x.Campaign
+	}
+	return ""
 }
 
 // AddSales adds orders and other conversions, each once.
@@ -10992,7 +11008,9 @@ type Event struct {
 	Actor         string                 `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
 	Count         uint64                 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"` // of links; the first are listed
 	Links         []*EventLink           `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`
-	All           []*EventSlugs          `protobuf:"bytes,220,rep,name=all,proto3" json:"all,omitempty"` // of a combined event in the event log: all links, by domain
+	All           []*EventSlugs          `protobuf:"bytes,220,rep,name=all,proto3" json:"all,omitempty"`                   // of a combined event in the event log: all links, by domain
+	MailTo        string                 `protobuf:"bytes,7,opt,name=mail_to,json=mailTo,proto3" json:"mail_to,omitempty"` // address of a report in the outbox ReportMail
+	Campaign      string                 `protobuf:"bytes,8,opt,name=campaign,proto3" json:"campaign,omitempty"`           // name of the campaign of that report
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11074,6 +11092,20 @@ func (x *Event) GetAll() []*EventSlugs {
 		return x.All
 	}
 	return nil
+}
+
+func (x *Event) GetMailTo() string {
+	if x != nil {
+		return x.MailTo
+	}
+	return ""
+}
+
+func (x *Event) GetCampaign() string {
+	if x != nil {
+		return x.Campaign
+	}
+	return ""
 }
 
 type EventSlugs struct {
@@ -12759,6 +12791,7 @@ type Live struct {
 	Pass          bool                   `protobuf:"varint,8,opt,name=pass,proto3" json:"pass,omitempty"`        // visitors need a pass
 	Rules         string                 `protobuf:"bytes,630,opt,name=rules,proto3" json:"rules,omitempty"`     // of the groups, for staff
 	Welcome       string                 `protobuf:"bytes,631,opt,name=welcome,proto3" json:"welcome,omitempty"` // text with which staff greet new members
+	FormerTopics  []*FormerTopic         `protobuf:"bytes,9,rep,name=former_topics,json=formerTopics,proto3" json:"former_topics,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12863,6 +12896,66 @@ func (x *Live) GetWelcome() string {
 	return ""
 }
 
+func (x *Live) GetFormerTopics() []*FormerTopic {
+	if x != nil {
+		return x.FormerTopics
+	}
+	return nil
+}
+
+// FormerTopic is a name that a topic of a live code had, which posters may still have.
+type FormerTopic struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Topic         string                 `protobuf:"bytes,2,opt,name=topic,proto3" json:"topic,omitempty"` // what it is called now
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FormerTopic) Reset() {
+	*x = FormerTopic{}
+	mi := &file_state_statepb_state_proto_msgTypes[157]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FormerTopic) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FormerTopic) ProtoMessage() {}
+
+func (x *FormerTopic) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[157]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FormerTopic.ProtoReflect.Descriptor instead.
+func (*FormerTopic) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
+}
+
+func (x *FormerTopic) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *FormerTopic) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
 // Slot is a group of a live code.
 type Slot struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -12885,7 +12978,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12897,7 +12990,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12910,7 +13003,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Slot) GetId() uint32 {
@@ -13014,7 +13107,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13026,7 +13119,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13039,7 +13132,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Quota) GetVisits() uint64 {
@@ -13076,7 +13169,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13088,7 +13181,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13101,7 +13194,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Route) GetPlatforms() []string {
@@ -13198,7 +13291,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13210,7 +13303,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13223,7 +13316,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Split) GetTargets() []*Share {
@@ -13250,7 +13343,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13262,7 +13355,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13275,7 +13368,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Share) GetUrl() string {
@@ -13305,7 +13398,7 @@ type Utm struct {
 
 func (x *Utm) Reset() {
 	*x = Utm{}
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13317,7 +13410,7 @@ func (x *Utm) String() string {
 func (*Utm) ProtoMessage() {}
 
 func (x *Utm) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13330,7 +13423,7 @@ func (x *Utm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Utm.ProtoReflect.Descriptor instead.
 func (*Utm) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Utm) GetSource() string {
@@ -13380,7 +13473,7 @@ type DeepLinks struct {
 
 func (x *DeepLinks) Reset() {
 	*x = DeepLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13392,7 +13485,7 @@ func (x *DeepLinks) String() string {
 func (*DeepLinks) ProtoMessage() {}
 
 func (x *DeepLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13405,7 +13498,7 @@ func (x *DeepLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeepLinks.ProtoReflect.Descriptor instead.
 func (*DeepLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DeepLinks) GetIos() string {
@@ -13447,7 +13540,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13459,7 +13552,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13472,7 +13565,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Card) GetTitle() string {
@@ -13523,7 +13616,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13535,7 +13628,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13548,7 +13641,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Domain) GetName() string {
@@ -13703,7 +13796,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13715,7 +13808,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13728,7 +13821,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Filter) GetName() string {
@@ -13808,7 +13901,7 @@ type Canary struct {
 
 func (x *Canary) Reset() {
 	*x = Canary{}
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13820,7 +13913,7 @@ func (x *Canary) String() string {
 func (*Canary) ProtoMessage() {}
 
 func (x *Canary) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13833,7 +13926,7 @@ func (x *Canary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Canary.ProtoReflect.Descriptor instead.
 func (*Canary) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Canary) GetVersion() uint32 {
@@ -13888,7 +13981,7 @@ type FilterEvent struct {
 
 func (x *FilterEvent) Reset() {
 	*x = FilterEvent{}
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13900,7 +13993,7 @@ func (x *FilterEvent) String() string {
 func (*FilterEvent) ProtoMessage() {}
 
 func (x *FilterEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13913,7 +14006,7 @@ func (x *FilterEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterEvent.ProtoReflect.Descriptor instead.
 func (*FilterEvent) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *FilterEvent) GetNumber() uint64 {
@@ -13988,7 +14081,7 @@ type FilterVersion struct {
 
 func (x *FilterVersion) Reset() {
 	*x = FilterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14000,7 +14093,7 @@ func (x *FilterVersion) String() string {
 func (*FilterVersion) ProtoMessage() {}
 
 func (x *FilterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14013,7 +14106,7 @@ func (x *FilterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterVersion.ProtoReflect.Descriptor instead.
 func (*FilterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *FilterVersion) GetNumber() uint32 {
@@ -14084,7 +14177,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14096,7 +14189,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14109,7 +14202,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Upload) GetSize() uint32 {
@@ -14142,7 +14235,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14154,7 +14247,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14167,7 +14260,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Chain) GetPlaces() []*Place {
@@ -14187,7 +14280,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14199,7 +14292,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14212,7 +14305,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Place) GetFilter() string {
@@ -14255,7 +14348,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14267,7 +14360,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14280,7 +14373,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Token) GetId() string {
@@ -14416,7 +14509,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14428,7 +14521,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14441,7 +14534,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Session) GetBy() isSession_By {
@@ -14549,7 +14642,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14561,7 +14654,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14574,7 +14667,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *User) GetId() string {
@@ -14726,7 +14819,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14738,7 +14831,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14751,7 +14844,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Role) GetRole() string {
@@ -14809,7 +14902,7 @@ type Passkey struct {
 
 func (x *Passkey) Reset() {
 	*x = Passkey{}
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14821,7 +14914,7 @@ func (x *Passkey) String() string {
 func (*Passkey) ProtoMessage() {}
 
 func (x *Passkey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14834,7 +14927,7 @@ func (x *Passkey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Passkey.ProtoReflect.Descriptor instead.
 func (*Passkey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Passkey) GetId() []byte {
@@ -14876,7 +14969,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14888,7 +14981,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14901,7 +14994,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Identity) GetProvider() string {
@@ -14943,7 +15036,7 @@ type Provider struct {
 
 func (x *Provider) Reset() {
 	*x = Provider{}
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14955,7 +15048,7 @@ func (x *Provider) String() string {
 func (*Provider) ProtoMessage() {}
 
 func (x *Provider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14968,7 +15061,7 @@ func (x *Provider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Provider.ProtoReflect.Descriptor instead.
 func (*Provider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Provider) GetName() string {
@@ -15087,7 +15180,7 @@ type GroupRole struct {
 
 func (x *GroupRole) Reset() {
 	*x = GroupRole{}
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15099,7 +15192,7 @@ func (x *GroupRole) String() string {
 func (*GroupRole) ProtoMessage() {}
 
 func (x *GroupRole) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15112,7 +15205,7 @@ func (x *GroupRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupRole.ProtoReflect.Descriptor instead.
 func (*GroupRole) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *GroupRole) GetGroup() string {
@@ -15148,7 +15241,7 @@ type Mail struct {
 
 func (x *Mail) Reset() {
 	*x = Mail{}
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15160,7 +15253,7 @@ func (x *Mail) String() string {
 func (*Mail) ProtoMessage() {}
 
 func (x *Mail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15173,7 +15266,7 @@ func (x *Mail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mail.ProtoReflect.Descriptor instead.
 func (*Mail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Mail) GetName() string {
@@ -15260,7 +15353,7 @@ type Space struct {
 
 func (x *Space) Reset() {
 	*x = Space{}
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15272,7 +15365,7 @@ func (x *Space) String() string {
 func (*Space) ProtoMessage() {}
 
 func (x *Space) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15285,7 +15378,7 @@ func (x *Space) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Space.ProtoReflect.Descriptor instead.
 func (*Space) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Space) GetName() string {
@@ -15341,7 +15434,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15353,7 +15446,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15366,7 +15459,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Report) GetName() string {
@@ -15452,7 +15545,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15464,7 +15557,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15477,7 +15570,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Invitation) GetHash() []byte {
@@ -15577,7 +15670,7 @@ type AuditRecord struct {
 
 func (x *AuditRecord) Reset() {
 	*x = AuditRecord{}
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15589,7 +15682,7 @@ func (x *AuditRecord) String() string {
 func (*AuditRecord) ProtoMessage() {}
 
 func (x *AuditRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15602,7 +15695,7 @@ func (x *AuditRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRecord.ProtoReflect.Descriptor instead.
 func (*AuditRecord) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *AuditRecord) GetNumber() uint64 {
@@ -15698,7 +15791,7 @@ type AuditEntity struct {
 
 func (x *AuditEntity) Reset() {
 	*x = AuditEntity{}
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15710,7 +15803,7 @@ func (x *AuditEntity) String() string {
 func (*AuditEntity) ProtoMessage() {}
 
 func (x *AuditEntity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15723,7 +15816,7 @@ func (x *AuditEntity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditEntity.ProtoReflect.Descriptor instead.
 func (*AuditEntity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *AuditEntity) GetAction() string {
@@ -15791,7 +15884,7 @@ type AuditLog struct {
 
 func (x *AuditLog) Reset() {
 	*x = AuditLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15803,7 +15896,7 @@ func (x *AuditLog) String() string {
 func (*AuditLog) ProtoMessage() {}
 
 func (x *AuditLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15816,7 +15909,7 @@ func (x *AuditLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditLog.ProtoReflect.Descriptor instead.
 func (*AuditLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *AuditLog) GetFirst() uint64 {
@@ -15880,7 +15973,7 @@ type Authority struct {
 
 func (x *Authority) Reset() {
 	*x = Authority{}
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15892,7 +15985,7 @@ func (x *Authority) String() string {
 func (*Authority) ProtoMessage() {}
 
 func (x *Authority) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15905,7 +15998,7 @@ func (x *Authority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authority.ProtoReflect.Descriptor instead.
 func (*Authority) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *Authority) GetCertificate() []byte {
@@ -15933,7 +16026,7 @@ type SigningKey struct {
 
 func (x *SigningKey) Reset() {
 	*x = SigningKey{}
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15945,7 +16038,7 @@ func (x *SigningKey) String() string {
 func (*SigningKey) ProtoMessage() {}
 
 func (x *SigningKey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15958,7 +16051,7 @@ func (x *SigningKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningKey.ProtoReflect.Descriptor instead.
 func (*SigningKey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *SigningKey) GetCertificate() []byte {
@@ -15992,7 +16085,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16004,7 +16097,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16017,7 +16110,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *JoinToken) GetHash() []byte {
@@ -16100,7 +16193,7 @@ type NodeIdentity struct {
 
 func (x *NodeIdentity) Reset() {
 	*x = NodeIdentity{}
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16112,7 +16205,7 @@ func (x *NodeIdentity) String() string {
 func (*NodeIdentity) ProtoMessage() {}
 
 func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16125,7 +16218,7 @@ func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeIdentity.ProtoReflect.Descriptor instead.
 func (*NodeIdentity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *NodeIdentity) GetRole() string {
@@ -16197,7 +16290,7 @@ type NodeCertificate struct {
 
 func (x *NodeCertificate) Reset() {
 	*x = NodeCertificate{}
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16209,7 +16302,7 @@ func (x *NodeCertificate) String() string {
 func (*NodeCertificate) ProtoMessage() {}
 
 func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16222,7 +16315,7 @@ func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeCertificate.ProtoReflect.Descriptor instead.
 func (*NodeCertificate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *NodeCertificate) GetSerial() string {
@@ -16273,7 +16366,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16285,7 +16378,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16298,7 +16391,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Revoked) GetSerial() string {
@@ -16342,7 +16435,7 @@ type CachedResult struct {
 
 func (x *CachedResult) Reset() {
 	*x = CachedResult{}
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16354,7 +16447,7 @@ func (x *CachedResult) String() string {
 func (*CachedResult) ProtoMessage() {}
 
 func (x *CachedResult) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16367,7 +16460,7 @@ func (x *CachedResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CachedResult.ProtoReflect.Descriptor instead.
 func (*CachedResult) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *CachedResult) GetRequest() []byte {
@@ -16413,7 +16506,7 @@ type Template struct {
 
 func (x *Template) Reset() {
 	*x = Template{}
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16425,7 +16518,7 @@ func (x *Template) String() string {
 func (*Template) ProtoMessage() {}
 
 func (x *Template) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16438,7 +16531,7 @@ func (x *Template) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Template.ProtoReflect.Descriptor instead.
 func (*Template) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *Template) GetName() string {
@@ -16500,7 +16593,7 @@ type KitUse struct {
 
 func (x *KitUse) Reset() {
 	*x = KitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16512,7 +16605,7 @@ func (x *KitUse) String() string {
 func (*KitUse) ProtoMessage() {}
 
 func (x *KitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16525,7 +16618,7 @@ func (x *KitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KitUse.ProtoReflect.Descriptor instead.
 func (*KitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *KitUse) GetName() string {
@@ -16594,7 +16687,7 @@ type PutKitUse struct {
 
 func (x *PutKitUse) Reset() {
 	*x = PutKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16606,7 +16699,7 @@ func (x *PutKitUse) String() string {
 func (*PutKitUse) ProtoMessage() {}
 
 func (x *PutKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16619,7 +16712,7 @@ func (x *PutKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutKitUse.ProtoReflect.Descriptor instead.
 func (*PutKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *PutKitUse) GetUse() *KitUse {
@@ -16646,7 +16739,7 @@ type DeleteKitUse struct {
 
 func (x *DeleteKitUse) Reset() {
 	*x = DeleteKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16658,7 +16751,7 @@ func (x *DeleteKitUse) String() string {
 func (*DeleteKitUse) ProtoMessage() {}
 
 func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16671,7 +16764,7 @@ func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteKitUse.ProtoReflect.Descriptor instead.
 func (*DeleteKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *DeleteKitUse) GetName() string {
@@ -16699,7 +16792,7 @@ type LinkPage struct {
 
 func (x *LinkPage) Reset() {
 	*x = LinkPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16711,7 +16804,7 @@ func (x *LinkPage) String() string {
 func (*LinkPage) ProtoMessage() {}
 
 func (x *LinkPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16724,7 +16817,7 @@ func (x *LinkPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPage.ProtoReflect.Descriptor instead.
 func (*LinkPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *LinkPage) GetText() string {
@@ -16755,7 +16848,7 @@ type Button struct {
 
 func (x *Button) Reset() {
 	*x = Button{}
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16767,7 +16860,7 @@ func (x *Button) String() string {
 func (*Button) ProtoMessage() {}
 
 func (x *Button) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16780,7 +16873,7 @@ func (x *Button) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Button.ProtoReflect.Descriptor instead.
 func (*Button) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *Button) GetId() uint32 {
@@ -16832,29 +16925,30 @@ type Campaign struct {
 	Title string                 `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"` // for display
 	// The links: those with the tag, with clicks of the utm_campaign, of the space, or these, as domain/slug;
 	// none: all. The domain limits them further.
-	Tag           string      `protobuf:"bytes,3,opt,name=tag,proto3" json:"tag,omitempty"`
-	UtmCampaign   string      `protobuf:"bytes,4,opt,name=utm_campaign,json=utmCampaign,proto3" json:"utm_campaign,omitempty"`
-	Space         string      `protobuf:"bytes,5,opt,name=space,proto3" json:"space,omitempty"`
-	Links         []string    `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`
-	Domain        string      `protobuf:"bytes,7,opt,name=domain,proto3" json:"domain,omitempty"`
-	Start         string      `protobuf:"bytes,8,opt,name=start,proto3" json:"start,omitempty"`                            // first day, such as 2026-12-01; empty: that of created_at
-	End           string      `protobuf:"bytes,9,opt,name=end,proto3" json:"end,omitempty"`                                // last day; empty: no limit
-	Goal          string      `protobuf:"bytes,10,opt,name=goal,proto3" json:"goal,omitempty"`                             // what counts: clicks, orders or members; empty: there is no goal
-	Target        uint64      `protobuf:"varint,11,opt,name=target,proto3" json:"target,omitempty"`                        // how many of it
-	Compare       string      `protobuf:"bytes,12,opt,name=compare,proto3" json:"compare,omitempty"`                       // name of the campaign that it is compared with; empty: the days before
-	CreatedAt     int64       `protobuf:"varint,13,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
-	CreatedBy     string      `protobuf:"bytes,14,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
-	UpdatedAt     int64       `protobuf:"varint,15,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
-	UpdatedBy     string      `protobuf:"bytes,16,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
-	Reach         *Reach      `protobuf:"bytes,1100,opt,name=reach,proto3" json:"reach,omitempty"`           // the links that it can be about, fixed when it is made; absent: see Campaign.Reach in package state
-	Authorship    *Authorship `protobuf:"bytes,1101,opt,name=authorship,proto3" json:"authorship,omitempty"` // absent: created_by and updated_by are all that is known
+	Tag           string            `protobuf:"bytes,3,opt,name=tag,proto3" json:"tag,omitempty"`
+	UtmCampaign   string            `protobuf:"bytes,4,opt,name=utm_campaign,json=utmCampaign,proto3" json:"utm_campaign,omitempty"`
+	Space         string            `protobuf:"bytes,5,opt,name=space,proto3" json:"space,omitempty"`
+	Links         []string          `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`
+	Domain        string            `protobuf:"bytes,7,opt,name=domain,proto3" json:"domain,omitempty"`
+	Start         string            `protobuf:"bytes,8,opt,name=start,proto3" json:"start,omitempty"`                            // first day, such as 2026-12-01; empty: that of created_at
+	End           string            `protobuf:"bytes,9,opt,name=end,proto3" json:"end,omitempty"`                                // last day; empty: no limit
+	Goal          string            `protobuf:"bytes,10,opt,name=goal,proto3" json:"goal,omitempty"`                             // what counts: clicks, orders or members; empty: there is no goal
+	Target        uint64            `protobuf:"varint,11,opt,name=target,proto3" json:"target,omitempty"`                        // how many of it
+	Compare       string            `protobuf:"bytes,12,opt,name=compare,proto3" json:"compare,omitempty"`                       // name of the campaign that it is compared with; empty: the days before
+	CreatedAt     int64             `protobuf:"varint,13,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
+	CreatedBy     string            `protobuf:"bytes,14,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	UpdatedAt     int64             `protobuf:"varint,15,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
+	UpdatedBy     string            `protobuf:"bytes,16,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	Reach         *Reach            `protobuf:"bytes,1100,opt,name=reach,proto3" json:"reach,omitempty"`           // the links that it can be about, fixed when it is made; absent: see Campaign.Reach in package state
+	Authorship    *Authorship       `protobuf:"bytes,1101,opt,name=authorship,proto3" json:"authorship,omitempty"` // absent: created_by and updated_by are all that is known
+	Recipients    *ReportRecipients `protobuf:"bytes,17,opt,name=recipients,proto3" json:"recipients,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Campaign) Reset() {
 	*x = Campaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16866,7 +16960,7 @@ func (x *Campaign) String() string {
 func (*Campaign) ProtoMessage() {}
 
 func (x *Campaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16879,7 +16973,7 @@ func (x *Campaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Campaign.ProtoReflect.Descriptor instead.
 func (*Campaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *Campaign) GetName() string {
@@ -17008,6 +17102,170 @@ func (x *Campaign) GetAuthorship() *Authorship {
 	return nil
 }
 
+func (x *Campaign) GetRecipients() *ReportRecipients {
+	if x != nil {
+		return x.Recipients
+	}
+	return nil
+}
+
+// ReportRecipients get the reports of one campaign.
+type ReportRecipients struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Mail          []*MailRecipient       `protobuf:"bytes,1,rep,name=mail,proto3" json:"mail,omitempty"`
+	Webhooks      []*ChosenWebhook       `protobuf:"bytes,2,rep,name=webhooks,proto3" json:"webhooks,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportRecipients) Reset() {
+	*x = ReportRecipients{}
+	mi := &file_state_statepb_state_proto_msgTypes[203]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportRecipients) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportRecipients) ProtoMessage() {}
+
+func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[203]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportRecipients.ProtoReflect.Descriptor instead.
+func (*ReportRecipients) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
+}
+
+func (x *ReportRecipients) GetMail() []*MailRecipient {
+	if x != nil {
+		return x.Mail
+	}
+	return nil
+}
+
+func (x *ReportRecipients) GetWebhooks() []*ChosenWebhook {
+	if x != nil {
+		return x.Webhooks
+	}
+	return nil
+}
+
+type MailRecipient struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Address       string                 `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
+	Chinese       bool                   `protobuf:"varint,2,opt,name=chinese,proto3" json:"chinese,omitempty"` // the language of its reports; false: English
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MailRecipient) Reset() {
+	*x = MailRecipient{}
+	mi := &file_state_statepb_state_proto_msgTypes[204]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailRecipient) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailRecipient) ProtoMessage() {}
+
+func (x *MailRecipient) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[204]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MailRecipient.ProtoReflect.Descriptor instead.
+func (*MailRecipient) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
+}
+
+func (x *MailRecipient) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *MailRecipient) GetChinese() bool {
+	if x != nil {
+		return x.Chinese
+	}
+	return false
+}
+
+type ChosenWebhook struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	CreatedAt     int64                  `protobuf:"varint,2,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // tells it from a later one with the same name
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChosenWebhook) Reset() {
+	*x = ChosenWebhook{}
+	mi := &file_state_statepb_state_proto_msgTypes[205]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChosenWebhook) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChosenWebhook) ProtoMessage() {}
+
+func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[205]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChosenWebhook.ProtoReflect.Descriptor instead.
+func (*ChosenWebhook) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
+}
+
+func (x *ChosenWebhook) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ChosenWebhook) GetCreatedAt() int64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
 // SaleSum is the sales on a day that came from a link by the same utm_campaign and route, in one currency.
 type SaleSum struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -17025,7 +17283,7 @@ type SaleSum struct {
 
 func (x *SaleSum) Reset() {
 	*x = SaleSum{}
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17037,7 +17295,7 @@ func (x *SaleSum) String() string {
 func (*SaleSum) ProtoMessage() {}
 
 func (x *SaleSum) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17050,7 +17308,7 @@ func (x *SaleSum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaleSum.ProtoReflect.Descriptor instead.
 func (*SaleSum) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *SaleSum) GetCampaign() string {
@@ -17127,7 +17385,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17139,7 +17397,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17152,7 +17410,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *Customer) GetDomain() string {
@@ -17230,7 +17488,7 @@ type CustomerBook struct {
 
 func (x *CustomerBook) Reset() {
 	*x = CustomerBook{}
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17242,7 +17500,7 @@ func (x *CustomerBook) String() string {
 func (*CustomerBook) ProtoMessage() {}
 
 func (x *CustomerBook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17255,7 +17513,7 @@ func (x *CustomerBook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerBook.ProtoReflect.Descriptor instead.
 func (*CustomerBook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *CustomerBook) GetLast() uint32 {
@@ -17291,7 +17549,7 @@ type Tiers struct {
 
 func (x *Tiers) Reset() {
 	*x = Tiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17303,7 +17561,7 @@ func (x *Tiers) String() string {
 func (*Tiers) ProtoMessage() {}
 
 func (x *Tiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17316,7 +17574,7 @@ func (x *Tiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tiers.ProtoReflect.Descriptor instead.
 func (*Tiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *Tiers) GetKey() uint32 {
@@ -17362,7 +17620,7 @@ type Partner struct {
 
 func (x *Partner) Reset() {
 	*x = Partner{}
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17374,7 +17632,7 @@ func (x *Partner) String() string {
 func (*Partner) ProtoMessage() {}
 
 func (x *Partner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17387,7 +17645,7 @@ func (x *Partner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Partner.ProtoReflect.Descriptor instead.
 func (*Partner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *Partner) GetName() string {
@@ -17494,7 +17752,7 @@ type PartnerTerms struct {
 
 func (x *PartnerTerms) Reset() {
 	*x = PartnerTerms{}
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17506,7 +17764,7 @@ func (x *PartnerTerms) String() string {
 func (*PartnerTerms) ProtoMessage() {}
 
 func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17519,7 +17777,7 @@ func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartnerTerms.ProtoReflect.Descriptor instead.
 func (*PartnerTerms) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *PartnerTerms) GetSince() int64 {
@@ -17573,7 +17831,7 @@ type Commission struct {
 
 func (x *Commission) Reset() {
 	*x = Commission{}
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17585,7 +17843,7 @@ func (x *Commission) String() string {
 func (*Commission) ProtoMessage() {}
 
 func (x *Commission) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17598,7 +17856,7 @@ func (x *Commission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commission.ProtoReflect.Descriptor instead.
 func (*Commission) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *Commission) GetAt() int64 {
@@ -17712,7 +17970,7 @@ type CommissionRefund struct {
 
 func (x *CommissionRefund) Reset() {
 	*x = CommissionRefund{}
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17724,7 +17982,7 @@ func (x *CommissionRefund) String() string {
 func (*CommissionRefund) ProtoMessage() {}
 
 func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17737,7 +17995,7 @@ func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommissionRefund.ProtoReflect.Descriptor instead.
 func (*CommissionRefund) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *CommissionRefund) GetAt() int64 {
@@ -17797,7 +18055,7 @@ type SharedPage struct {
 
 func (x *SharedPage) Reset() {
 	*x = SharedPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17809,7 +18067,7 @@ func (x *SharedPage) String() string {
 func (*SharedPage) ProtoMessage() {}
 
 func (x *SharedPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17822,7 +18080,7 @@ func (x *SharedPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SharedPage.ProtoReflect.Descriptor instead.
 func (*SharedPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *SharedPage) GetName() string {
@@ -17970,7 +18228,7 @@ type ReachPlace struct {
 
 func (x *ReachPlace) Reset() {
 	*x = ReachPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17982,7 +18240,7 @@ func (x *ReachPlace) String() string {
 func (*ReachPlace) ProtoMessage() {}
 
 func (x *ReachPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17995,7 +18253,7 @@ func (x *ReachPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachPlace.ProtoReflect.Descriptor instead.
 func (*ReachPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *ReachPlace) GetDomain() string {
@@ -18029,7 +18287,7 @@ type Reach struct {
 
 func (x *Reach) Reset() {
 	*x = Reach{}
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18041,7 +18299,7 @@ func (x *Reach) String() string {
 func (*Reach) ProtoMessage() {}
 
 func (x *Reach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18054,7 +18312,7 @@ func (x *Reach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reach.ProtoReflect.Descriptor instead.
 func (*Reach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *Reach) GetPlaces() []*ReachPlace {
@@ -18076,7 +18334,7 @@ type Author struct {
 
 func (x *Author) Reset() {
 	*x = Author{}
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18088,7 +18346,7 @@ func (x *Author) String() string {
 func (*Author) ProtoMessage() {}
 
 func (x *Author) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18101,7 +18359,7 @@ func (x *Author) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Author.ProtoReflect.Descriptor instead.
 func (*Author) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *Author) GetId() string {
@@ -18136,7 +18394,7 @@ type Authorship struct {
 
 func (x *Authorship) Reset() {
 	*x = Authorship{}
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18148,7 +18406,7 @@ func (x *Authorship) String() string {
 func (*Authorship) ProtoMessage() {}
 
 func (x *Authorship) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18161,7 +18419,7 @@ func (x *Authorship) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authorship.ProtoReflect.Descriptor instead.
 func (*Authorship) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *Authorship) GetMaker() *Author {
@@ -18189,7 +18447,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18201,7 +18459,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18214,7 +18472,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *Adopt) GetKind() string {
@@ -18645,10 +18903,11 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"Y\n" +
 	"\x0eDeleteTemplate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x123\n" +
-	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"x\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"\xa1\x01\n" +
 	"\vPutCampaign\x124\n" +
 	"\bcampaign\x18\x01 \x01(\v2\x18.suodi.state.v1.CampaignR\bcampaign\x123\n" +
-	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"Y\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\x12'\n" +
+	"\x0fsets_recipients\x18\x03 \x01(\bR\x0esetsRecipients\"Y\n" +
 	"\x0eDeleteCampaign\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x123\n" +
 	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"q\n" +
@@ -18657,13 +18916,14 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"V\n" +
 	"\vDeleteShare\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x123\n" +
-	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"\x89\x01\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\"\xa5\x01\n" +
 	"\bAnnounce\x12\x14\n" +
 	"\x05about\x18\x01 \x01(\tR\x05about\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\x03R\x03day\x12\x12\n" +
 	"\x04type\x18\x03 \x01(\tR\x04type\x12-\n" +
 	"\x04link\x18\x04 \x01(\v2\x19.suodi.state.v1.EventLinkR\x04link\x12\x12\n" +
-	"\x04tags\x18\x05 \x03(\tR\x04tags\"L\n" +
+	"\x04tags\x18\x05 \x03(\tR\x04tags\x12\x1a\n" +
+	"\bcampaign\x18\x06 \x01(\tR\bcampaign\"L\n" +
 	"\bAddSales\x12)\n" +
 	"\x05sales\x18\x01 \x03(\v2\x13.suodi.feed.v1.SaleR\x05sales\x12\x15\n" +
 	"\x05space\x18\xcc\b \x01(\tR\x05space\"\xc2\x01\n" +
@@ -19050,7 +19310,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bgiven_up\x18\x05 \x01(\x04R\agivenUp\x12\x19\n" +
 	"\asending\x18\xde\a \x01(\x04R\asending\x12\x1e\n" +
 	"\n" +
-	"sending_at\x18\xdf\a \x01(\x03R\tsendingAt\"\xc7\x01\n" +
+	"sending_at\x18\xdf\a \x01(\x03R\tsendingAt\"\xfc\x01\n" +
 	"\x05Event\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x0e\n" +
@@ -19058,7 +19318,9 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05actor\x18\x04 \x01(\tR\x05actor\x12\x14\n" +
 	"\x05count\x18\x05 \x01(\x04R\x05count\x12/\n" +
 	"\x05links\x18\x06 \x03(\v2\x19.suodi.state.v1.EventLinkR\x05links\x12-\n" +
-	"\x03all\x18\xdc\x01 \x03(\v2\x1a.suodi.state.v1.EventSlugsR\x03all\":\n" +
+	"\x03all\x18\xdc\x01 \x03(\v2\x1a.suodi.state.v1.EventSlugsR\x03all\x12\x17\n" +
+	"\amail_to\x18\a \x01(\tR\x06mailTo\x12\x1a\n" +
+	"\bcampaign\x18\b \x01(\tR\bcampaign\":\n" +
 	"\n" +
 	"EventSlugs\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x14\n" +
@@ -19231,7 +19493,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05title\x18\x04 \x01(\tR\x05title\x12\x10\n" +
 	"\x03url\x18\x05 \x01(\tR\x03url\x12\x12\n" +
 	"\x04text\x18\x06 \x01(\tR\x04text\x12\x18\n" +
-	"\apicture\x18\a \x01(\tR\apicture\"\xfe\x01\n" +
+	"\apicture\x18\a \x01(\tR\apicture\"\xc0\x02\n" +
 	"\x04Live\x12\x16\n" +
 	"\x06notice\x18\x01 \x01(\tR\x06notice\x12\x12\n" +
 	"\x04keep\x18\x02 \x01(\rR\x04keep\x12*\n" +
@@ -19242,7 +19504,11 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05lasts\x18\a \x01(\rR\x05lasts\x12\x12\n" +
 	"\x04pass\x18\b \x01(\bR\x04pass\x12\x15\n" +
 	"\x05rules\x18\xf6\x04 \x01(\tR\x05rules\x12\x19\n" +
-	"\awelcome\x18\xf7\x04 \x01(\tR\awelcome\"\x9c\x02\n" +
+	"\awelcome\x18\xf7\x04 \x01(\tR\awelcome\x12@\n" +
+	"\rformer_topics\x18\t \x03(\v2\x1b.suodi.state.v1.FormerTopicR\fformerTopics\"7\n" +
+	"\vFormerTopic\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05topic\x18\x02 \x01(\tR\x05topic\"\x9c\x02\n" +
 	"\x04Slot\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\rR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
@@ -19639,7 +19905,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x03url\x18\x02 \x01(\tR\x03url\x12\x18\n" +
 	"\apicture\x18\x03 \x01(\tR\apicture\x12\x12\n" +
 	"\x04from\x18\x04 \x01(\x03R\x04from\x12\x14\n" +
-	"\x05until\x18\x05 \x01(\x03R\x05until\"\x82\x04\n" +
+	"\x05until\x18\x05 \x01(\x03R\x05until\"\xc4\x04\n" +
 	"\bCampaign\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x10\n" +
@@ -19665,7 +19931,20 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05reach\x18\xcc\b \x01(\v2\x15.suodi.state.v1.ReachR\x05reach\x12;\n" +
 	"\n" +
 	"authorship\x18\xcd\b \x01(\v2\x1a.suodi.state.v1.AuthorshipR\n" +
-	"authorship\"\xd9\x01\n" +
+	"authorship\x12@\n" +
+	"\n" +
+	"recipients\x18\x11 \x01(\v2 .suodi.state.v1.ReportRecipientsR\n" +
+	"recipients\"\x80\x01\n" +
+	"\x10ReportRecipients\x121\n" +
+	"\x04mail\x18\x01 \x03(\v2\x1d.suodi.state.v1.MailRecipientR\x04mail\x129\n" +
+	"\bwebhooks\x18\x02 \x03(\v2\x1d.suodi.state.v1.ChosenWebhookR\bwebhooks\"C\n" +
+	"\rMailRecipient\x12\x18\n" +
+	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
+	"\achinese\x18\x02 \x01(\bR\achinese\"B\n" +
+	"\rChosenWebhook\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\x02 \x01(\x03R\tcreatedAt\"\xd9\x01\n" +
 	"\aSaleSum\x12\x1a\n" +
 	"\bcampaign\x18\x01 \x01(\tR\bcampaign\x12\x14\n" +
 	"\x05route\x18\x02 \x01(\tR\x05route\x12\x1a\n" +
@@ -19867,7 +20146,7 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 }
 
 var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 216)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 220)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
@@ -20031,75 +20310,79 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*Week)(nil),                 // 159: suodi.state.v1.Week
 	(*Entry)(nil),                // 160: suodi.state.v1.Entry
 	(*Live)(nil),                 // 161: suodi.state.v1.Live
-	(*Slot)(nil),                 // 162: suodi.state.v1.Slot
-	(*Quota)(nil),                // 163: suodi.state.v1.Quota
-	(*Route)(nil),                // 164: suodi.state.v1.Route
-	(*Split)(nil),                // 165: suodi.state.v1.Split
-	(*Share)(nil),                // 166: suodi.state.v1.Share
-	(*Utm)(nil),                  // 167: suodi.state.v1.Utm
-	(*DeepLinks)(nil),            // 168: suodi.state.v1.DeepLinks
-	(*Card)(nil),                 // 169: suodi.state.v1.Card
-	(*Domain)(nil),               // 170: suodi.state.v1.Domain
-	(*Filter)(nil),               // 171: suodi.state.v1.Filter
-	(*Canary)(nil),               // 172: suodi.state.v1.Canary
-	(*FilterEvent)(nil),          // 173: suodi.state.v1.FilterEvent
-	(*FilterVersion)(nil),        // 174: suodi.state.v1.FilterVersion
-	(*Upload)(nil),               // 175: suodi.state.v1.Upload
-	(*Chain)(nil),                // 176: suodi.state.v1.Chain
-	(*Place)(nil),                // 177: suodi.state.v1.Place
-	(*Token)(nil),                // 178: suodi.state.v1.Token
-	(*Session)(nil),              // 179: suodi.state.v1.Session
-	(*User)(nil),                 // 180: suodi.state.v1.User
-	(*Role)(nil),                 // 181: suodi.state.v1.Role
-	(*Passkey)(nil),              // 182: suodi.state.v1.Passkey
-	(*Identity)(nil),             // 183: suodi.state.v1.Identity
-	(*Provider)(nil),             // 184: suodi.state.v1.Provider
-	(*GroupRole)(nil),            // 185: suodi.state.v1.GroupRole
-	(*Mail)(nil),                 // 186: suodi.state.v1.Mail
-	(*Space)(nil),                // 187: suodi.state.v1.Space
-	(*Report)(nil),               // 188: suodi.state.v1.Report
-	(*Invitation)(nil),           // 189: suodi.state.v1.Invitation
-	(*AuditRecord)(nil),          // 190: suodi.state.v1.AuditRecord
-	(*AuditEntity)(nil),          // 191: suodi.state.v1.AuditEntity
-	(*AuditLog)(nil),             // 192: suodi.state.v1.AuditLog
-	(*Authority)(nil),            // 193: suodi.state.v1.Authority
-	(*SigningKey)(nil),           // 194: suodi.state.v1.SigningKey
-	(*JoinToken)(nil),            // 195: suodi.state.v1.JoinToken
-	(*NodeIdentity)(nil),         // 196: suodi.state.v1.NodeIdentity
-	(*NodeCertificate)(nil),      // 197: suodi.state.v1.NodeCertificate
-	(*Revoked)(nil),              // 198: suodi.state.v1.Revoked
-	(*CachedResult)(nil),         // 199: suodi.state.v1.CachedResult
-	(*Template)(nil),             // 200: suodi.state.v1.Template
-	(*KitUse)(nil),               // 201: suodi.state.v1.KitUse
-	(*PutKitUse)(nil),            // 202: suodi.state.v1.PutKitUse
-	(*DeleteKitUse)(nil),         // 203: suodi.state.v1.DeleteKitUse
-	(*LinkPage)(nil),             // 204: suodi.state.v1.LinkPage
-	(*Button)(nil),               // 205: suodi.state.v1.Button
-	(*Campaign)(nil),             // 206: suodi.state.v1.Campaign
-	(*SaleSum)(nil),              // 207: suodi.state.v1.SaleSum
-	(*Customer)(nil),             // 208: suodi.state.v1.Customer
-	(*CustomerBook)(nil),         // 209: suodi.state.v1.CustomerBook
-	(*Tiers)(nil),                // 210: suodi.state.v1.Tiers
-	(*Partner)(nil),              // 211: suodi.state.v1.Partner
-	(*PartnerTerms)(nil),         // 212: suodi.state.v1.PartnerTerms
-	(*Commission)(nil),           // 213: suodi.state.v1.Commission
-	(*CommissionRefund)(nil),     // 214: suodi.state.v1.CommissionRefund
-	(*SharedPage)(nil),           // 215: suodi.state.v1.SharedPage
-	(*ReachPlace)(nil),           // 216: suodi.state.v1.ReachPlace
-	(*Reach)(nil),                // 217: suodi.state.v1.Reach
-	(*Author)(nil),               // 218: suodi.state.v1.Author
-	(*Authorship)(nil),           // 219: suodi.state.v1.Authorship
-	(*Adopt)(nil),                // 220: suodi.state.v1.Adopt
-	(*feedpb.Revision)(nil),      // 221: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 222: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 223: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 224: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 225: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 226: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 227: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 228: suodi.feed.v1.LeaseRest
-	(*feedpb.Lease)(nil),         // 229: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 230: suodi.feed.v1.FilterBinding
+	(*FormerTopic)(nil),          // 162: suodi.state.v1.FormerTopic
+	(*Slot)(nil),                 // 163: suodi.state.v1.Slot
+	(*Quota)(nil),                // 164: suodi.state.v1.Quota
+	(*Route)(nil),                // 165: suodi.state.v1.Route
+	(*Split)(nil),                // 166: suodi.state.v1.Split
+	(*Share)(nil),                // 167: suodi.state.v1.Share
+	(*Utm)(nil),                  // 168: suodi.state.v1.Utm
+	(*DeepLinks)(nil),            // 169: suodi.state.v1.DeepLinks
+	(*Card)(nil),                 // 170: suodi.state.v1.Card
+	(*Domain)(nil),               // 171: suodi.state.v1.Domain
+	(*Filter)(nil),               // 172: suodi.state.v1.Filter
+	(*Canary)(nil),               // 173: suodi.state.v1.Canary
+	(*FilterEvent)(nil),          // 174: suodi.state.v1.FilterEvent
+	(*FilterVersion)(nil),        // 175: suodi.state.v1.FilterVersion
+	(*Upload)(nil),               // 176: suodi.state.v1.Upload
+	(*Chain)(nil),                // 177: suodi.state.v1.Chain
+	(*Place)(nil),                // 178: suodi.state.v1.Place
+	(*Token)(nil),                // 179: suodi.state.v1.Token
+	(*Session)(nil),              // 180: suodi.state.v1.Session
+	(*User)(nil),                 // 181: suodi.state.v1.User
+	(*Role)(nil),                 // 182: suodi.state.v1.Role
+	(*Passkey)(nil),              // 183: suodi.state.v1.Passkey
+	(*Identity)(nil),             // 184: suodi.state.v1.Identity
+	(*Provider)(nil),             // 185: suodi.state.v1.Provider
+	(*GroupRole)(nil),            // 186: suodi.state.v1.GroupRole
+	(*Mail)(nil),                 // 187: suodi.state.v1.Mail
+	(*Space)(nil),                // 188: suodi.state.v1.Space
+	(*Report)(nil),               // 189: suodi.state.v1.Report
+	(*Invitation)(nil),           // 190: suodi.state.v1.Invitation
+	(*AuditRecord)(nil),          // 191: suodi.state.v1.AuditRecord
+	(*AuditEntity)(nil),          // 192: suodi.state.v1.AuditEntity
+	(*AuditLog)(nil),             // 193: suodi.state.v1.AuditLog
+	(*Authority)(nil),            // 194: suodi.state.v1.Authority
+	(*SigningKey)(nil),           // 195: suodi.state.v1.SigningKey
+	(*JoinToken)(nil),            // 196: suodi.state.v1.JoinToken
+	(*NodeIdentity)(nil),         // 197: suodi.state.v1.NodeIdentity
+	(*NodeCertificate)(nil),      // 198: suodi.state.v1.NodeCertificate
+	(*Revoked)(nil),              // 199: suodi.state.v1.Revoked
+	(*CachedResult)(nil),         // 200: suodi.state.v1.CachedResult
+	(*Template)(nil),             // 201: suodi.state.v1.Template
+	(*KitUse)(nil),               // 202: suodi.state.v1.KitUse
+	(*PutKitUse)(nil),            // 203: suodi.state.v1.PutKitUse
+	(*DeleteKitUse)(nil),         // 204: suodi.state.v1.DeleteKitUse
+	(*LinkPage)(nil),             // 205: suodi.state.v1.LinkPage
+	(*Button)(nil),               // 206: suodi.state.v1.Button
+	(*Campaign)(nil),             // 207: suodi.state.v1.Campaign
+	(*ReportRecipients)(nil),     // 208: suodi.state.v1.ReportRecipients
+	(*MailRecipient)(nil),        // 209: suodi.state.v1.MailRecipient
+	(*ChosenWebhook)(nil),        // 210: suodi.state.v1.ChosenWebhook
+	(*SaleSum)(nil),              // 211: suodi.state.v1.SaleSum
+	(*Customer)(nil),             // 212: suodi.state.v1.Customer
+	(*CustomerBook)(nil),         // 213: suodi.state.v1.CustomerBook
+	(*Tiers)(nil),                // 214: suodi.state.v1.Tiers
+	(*Partner)(nil),              // 215: suodi.state.v1.Partner
+	(*PartnerTerms)(nil),         // 216: suodi.state.v1.PartnerTerms
+	(*Commission)(nil),           // 217: suodi.state.v1.Commission
+	(*CommissionRefund)(nil),     // 218: suodi.state.v1.CommissionRefund
+	(*SharedPage)(nil),           // 219: suodi.state.v1.SharedPage
+	(*ReachPlace)(nil),           // 220: suodi.state.v1.ReachPlace
+	(*Reach)(nil),                // 221: suodi.state.v1.Reach
+	(*Author)(nil),               // 222: suodi.state.v1.Author
+	(*Authorship)(nil),           // 223: suodi.state.v1.Authorship
+	(*Adopt)(nil),                // 224: suodi.state.v1.Adopt
+	(*feedpb.Revision)(nil),      // 225: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 226: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 227: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 228: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 229: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 230: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 231: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 232: suodi.feed.v1.LeaseRest
+	(*feedpb.Lease)(nil),         // 233: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 234: suodi.feed.v1.FilterBinding
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	7,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -20202,110 +20485,110 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	65,  // 97: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
 	66,  // 98: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
 	67,  // 99: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
-	202, // 100: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
-	203, // 101: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
+	203, // 100: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
+	204, // 101: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
 	69,  // 102: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
 	70,  // 103: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
 	71,  // 104: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
 	72,  // 105: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
 	73,  // 106: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
 	140, // 107: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
-	220, // 108: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
+	224, // 108: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
 	9,   // 109: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
 	12,  // 110: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	221, // 111: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	225, // 111: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
 	14,  // 112: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
 	17,  // 113: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	221, // 114: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	221, // 115: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	225, // 114: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	225, // 115: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
 	17,  // 116: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	222, // 117: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	226, // 117: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
 	26,  // 118: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
 	25,  // 119: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	223, // 120: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	223, // 121: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	227, // 120: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	227, // 121: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
 	28,  // 122: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	223, // 123: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	227, // 123: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
 	156, // 124: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
 	156, // 125: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	221, // 126: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	221, // 127: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	221, // 128: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	225, // 126: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	225, // 127: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	225, // 128: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
 	156, // 129: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	221, // 130: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	170, // 131: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	221, // 132: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	224, // 133: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	221, // 134: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	221, // 135: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	221, // 136: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	225, // 130: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	171, // 131: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	225, // 132: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	228, // 133: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	225, // 134: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	225, // 135: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	225, // 136: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
 	45,  // 137: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
 	46,  // 138: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	221, // 139: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	225, // 139: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
 	45,  // 140: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
 	46,  // 141: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	221, // 142: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	221, // 143: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	193, // 144: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	195, // 145: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	197, // 146: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	197, // 147: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	194, // 148: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	221, // 149: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	221, // 150: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	177, // 151: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	221, // 152: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	178, // 153: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	200, // 154: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	221, // 155: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	221, // 156: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	206, // 157: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	221, // 158: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	221, // 159: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	215, // 160: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	221, // 161: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	221, // 162: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	225, // 142: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	225, // 143: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	194, // 144: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	196, // 145: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	198, // 146: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	198, // 147: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	195, // 148: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	225, // 149: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	225, // 150: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	178, // 151: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	225, // 152: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	179, // 153: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	201, // 154: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	225, // 155: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	225, // 156: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	207, // 157: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	225, // 158: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	225, // 159: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	219, // 160: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	225, // 161: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	225, // 162: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
 	148, // 163: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	225, // 164: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	229, // 164: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
 	4,   // 165: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	210, // 166: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	211, // 167: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	221, // 168: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	221, // 169: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	221, // 170: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	213, // 171: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	180, // 172: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	221, // 173: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	221, // 174: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	188, // 175: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	221, // 176: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	221, // 177: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	187, // 178: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	221, // 179: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	221, // 180: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	189, // 181: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	178, // 182: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	184, // 183: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	221, // 184: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	221, // 185: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	214, // 166: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	215, // 167: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	225, // 168: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	225, // 169: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	225, // 170: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	217, // 171: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	181, // 172: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	225, // 173: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	225, // 174: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	189, // 175: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	225, // 176: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	225, // 177: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	188, // 178: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	225, // 179: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	225, // 180: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	190, // 181: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	179, // 182: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	185, // 183: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	225, // 184: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	225, // 185: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
 	88,  // 186: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
-	221, // 187: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
-	183, // 188: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
-	186, // 189: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	221, // 190: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	226, // 191: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	225, // 187: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	184, // 188: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	187, // 189: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	225, // 190: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	230, // 191: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
 	94,  // 192: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	191, // 193: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	192, // 193: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
 	0,   // 194: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
 	99,  // 195: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
 	100, // 196: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
 	156, // 197: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	221, // 198: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	225, // 198: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
 	2,   // 199: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
 	104, // 200: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	221, // 201: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	227, // 202: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	228, // 203: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	225, // 201: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	231, // 202: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	232, // 203: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
 	110, // 204: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
 	111, // 205: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
 	156, // 206: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
@@ -20313,22 +20596,22 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	122, // 208: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
 	120, // 209: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
 	129, // 210: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	221, // 211: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	221, // 212: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	225, // 211: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	225, // 212: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
 	129, // 213: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	221, // 214: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	225, // 214: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
 	127, // 215: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
 	126, // 216: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	221, // 217: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	225, // 217: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
 	129, // 218: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
 	143, // 219: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	221, // 220: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	221, // 221: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	225, // 220: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	225, // 221: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
 	151, // 222: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
 	151, // 223: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
 	148, // 224: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	221, // 225: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	219, // 226: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
+	225, // 225: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	223, // 226: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
 	148, // 227: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
 	146, // 228: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
 	150, // 229: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
@@ -20336,71 +20619,75 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	145, // 231: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
 	153, // 232: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
 	1,   // 233: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	221, // 234: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	225, // 234: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
 	156, // 235: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	224, // 236: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	171, // 237: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	196, // 238: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	228, // 236: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	172, // 237: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	197, // 238: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
 	154, // 239: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	229, // 240: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	223, // 241: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	233, // 240: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	227, // 241: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
 	2,   // 242: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
 	155, // 243: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	230, // 244: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	163, // 245: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	164, // 246: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	165, // 247: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	167, // 248: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	168, // 249: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	169, // 250: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	234, // 244: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	164, // 245: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	165, // 246: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	166, // 247: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	168, // 248: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	169, // 249: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	170, // 250: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
 	161, // 251: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
 	159, // 252: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	204, // 253: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	205, // 253: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
 	160, // 254: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	162, // 255: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	166, // 256: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	230, // 257: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	172, // 258: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	46,  // 259: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	221, // 260: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 261: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	46,  // 262: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	177, // 263: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	179, // 264: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	181, // 265: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	182, // 266: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	183, // 267: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	181, // 268: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	185, // 269: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	181, // 270: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	181, // 271: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	218, // 272: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
-	6,   // 273: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	221, // 274: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	191, // 275: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	221, // 276: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	221, // 277: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	197, // 278: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	152, // 279: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	201, // 280: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	221, // 281: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	221, // 282: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	205, // 283: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	217, // 284: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
-	219, // 285: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
-	212, // 286: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	219, // 287: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
-	214, // 288: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	217, // 289: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
-	219, // 290: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
-	216, // 291: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
-	218, // 292: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
-	218, // 293: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
-	294, // [294:294] is the sub-list for method output_type
-	294, // [294:294] is the sub-list for method input_type
-	294, // [294:294] is the sub-list for extension type_name
-	294, // [294:294] is the sub-list for extension extendee
-	0,   // [0:294] is the sub-list for field type_name
+	163, // 255: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	162, // 256: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
+	167, // 257: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	234, // 258: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	173, // 259: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	46,  // 260: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	225, // 261: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 262: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	46,  // 263: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	178, // 264: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	180, // 265: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	182, // 266: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	183, // 267: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	184, // 268: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	182, // 269: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	186, // 270: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	182, // 271: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	182, // 272: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	222, // 273: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	6,   // 274: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	225, // 275: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	192, // 276: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	225, // 277: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	225, // 278: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	198, // 279: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	152, // 280: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	202, // 281: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	225, // 282: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	225, // 283: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	206, // 284: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	221, // 285: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	223, // 286: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	208, // 287: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
+	209, // 288: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
+	210, // 289: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
+	216, // 290: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	223, // 291: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	218, // 292: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	221, // 293: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	223, // 294: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	220, // 295: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	222, // 296: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	222, // 297: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	298, // [298:298] is the sub-list for method output_type
+	298, // [298:298] is the sub-list for method input_type
+	298, // [298:298] is the sub-list for extension type_name
+	298, // [298:298] is the sub-list for extension extendee
+	0,   // [0:298] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -20515,7 +20802,7 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_PostToGroup)(nil),
 		(*Operation_Adopt)(nil),
 	}
-	file_state_statepb_state_proto_msgTypes[174].OneofWrappers = []any{
+	file_state_statepb_state_proto_msgTypes[175].OneofWrappers = []any{
 		(*Session_Token)(nil),
 		(*Session_User)(nil),
 	}
@@ -20525,7 +20812,7 @@ func file_state_statepb_state_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   216,
+			NumMessages:   220,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
