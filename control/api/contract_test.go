@@ -210,6 +210,8 @@ var asked = []struct {
 	{id: "list-kit-uses", method: "GET", path: "/v1/kit-uses"},
 	{id: "list-campaigns", method: "GET", path: "/v1/campaigns"},
 	{id: "get-campaign", method: "GET", path: "/v1/campaigns/spring"},
+	{id: "put-campaign-recipients", method: "PUT", path: "/v1/campaigns/spring/recipients", body: `{}`},
+	{id: "get-campaign-recipients", method: "GET", path: "/v1/campaigns/spring/recipients"},
 	{id: "adopt-campaign", method: "POST", path: "/v1/campaigns/spring/adopt"},
 	{id: "get-results", method: "GET", path: "/v1/results?saved=spring"},
 	{id: "create-share", method: "POST", path: "/v1/shares", body: `{"campaign":"spring","password":"open sesame"}`},

@@ -36,6 +36,7 @@ var once = []struct{ id, method, path, body string }{
 	{"put-campaign", "PUT", "/v1/campaigns/spring", `{"tag":"spring"}`},
 	{"update-campaign", "PATCH", "/v1/campaigns/spring", `{"title":"Spring"}`},
 	{"create-share", "POST", "/v1/shares", `{"campaign":"spring","password":"tea"}`},
+	{"put-campaign-recipients", "PUT", "/v1/campaigns/spring/recipients", `{}`},
 	{"send-campaign-report", "POST", "/v1/campaigns/spring/report", ""},
 	{"adopt-campaign", "POST", "/v1/campaigns/spring/adopt", ""},
 	{"delete-campaign", "DELETE", "/v1/campaigns/spring", ""},

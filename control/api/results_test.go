@@ -87,7 +87,7 @@ func testResults(t *testing.T) {
 	got := n.do("GET", "/v1/results?saved=spring", "").want(200)
 	got.is("Spring tea", "title").is(10, "now", "people").is(2, "now", "orders").is("EUR", "now", "values", 1, "currency").is(29.9, "now", "values", 1, "amount").is(500, "now", "values", 0, "amount")
 	got.is(2, "goal", "reached").is(10, "goal", "target").is("a", "links", 0, "slug").is(2, "links", 0, "orders").is("Town hall", "links", 2, "title").is("poster", "links", 2, "kind")
-	got.is("unseen", "steps", 0, "kind").is("Town hall", "steps", 0, "title")
+	got.is("untracked", "steps", 0, "kind").is("unseen", "steps", 1, "kind").is("Town hall", "steps", 1, "title")
 	n.do("GET", "/v1/results?saved=spring&from=2026-12-01", "").want(200).is(7, "now", "people").is(2, "goal", "reached")
 	n.do("GET", "/v1/results?saved=spring&os=ios", "").want(200).is(1, "now", "orders").is(2, "goal", "reached")
 	n.do("GET", "/v1/results", "").want(200).is(10, "now", "people").is(4, "now", "orders")
@@ -223,7 +223,7 @@ func testResultsOfRefused(t *testing.T) {
 	n.count(visit{domain: "go.example.com", slug: "a", people: 9, bots: 50, status: "403"})
 	results().is("[]", "steps")
 	n.count(visit{domain: "go.example.com", slug: "a", people: 53, status: "403"})
-	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").is("a", "steps", 0, "slug").get("report"); !strings.Contains(fmt.Sprint(report), "62 visits were refused") {
+	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").is("a", "steps", 0, "slug").get("report"); !strings.Contains(fmt.Sprint(report), "62 clicks were refused") {
 		t.Errorf("the report: %s", report)
 	}
 	n.do("PATCH", "/v1/links/go.example.com/c", `{"allow":["ios"]}`).want(200)

@@ -156,7 +156,9 @@ var scopeOf = map[string]need{
 	"adopt-campaign":  writeLinks,
 	"delete-campaign": writeLinks,
 
-	"send-campaign-report": writeLinks,
+	"send-campaign-report":    writeLinks,
+	"get-campaign-recipients": writeLinks,
+	"put-campaign-recipients": writeLinks,
 
 	"list-blocklists":        seeLinks,
 	"get-blocklist":          seeLinks,

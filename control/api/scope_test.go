@@ -142,7 +142,9 @@ var rights = map[string]right{
 	"adopt-campaign":  {"links:write", "self"},
 	"delete-campaign": {"links:write", "self"},
 
-	"send-campaign-report": {"links:write", "self"},
+	"send-campaign-report":    {"links:write", "self"},
+	"get-campaign-recipients": {"links:write", "self"},
+	"put-campaign-recipients": {"links:write", "self"},
 
 	"list-blocklists":        {"links:read links:write clicks:read", "self"},
 	"get-blocklist":          {"links:read links:write clicks:read", "self"},

@@ -18,6 +18,7 @@ var objects = []struct{ path, method, make, body, change string }{
 	{"/v1/domains/{domain}", "PUT", "/v1/domains/b.example", `{"time_zone":"Asia/Shanghai","fold_case":true,"reserved_slugs":["admin"],"filters":[{"name":"one"}]}`, `{"page_name":"B"}`},
 	{"/v1/templates/{name}", "PUT", "/v1/templates/poster", `{"title":"Poster","fields":{"tags":["x"],"utm":{"source":"poster"}}}`, `{"title":"Flyer"}`},
 	{"/v1/campaigns/{name}", "PUT", "/v1/campaigns/spring", `{"title":"Spring","tag":"x","start":"2026-03-01","goal":"orders","target":1500}`, `{"title":"Summer"}`},
+	{"/v1/campaigns/{name}/recipients", "PUT", "/v1/campaigns/spring/recipients", `{}`, `{"webhooks":[]}`},
 	{"/v1/partners/{name}", "PUT", "/v1/partners/li", `{"title":"Li","share":12.5,"payout":"IBAN 1"}`, `{"hold":7}`},
 	{"/v1/platforms/{id}", "PUT", "/v1/platforms/mine", `{"zh":"我的","en":"Mine","kind":"app","order":900,"match":["Mine/",{"all":["Mine","Phone"]}]}`, `{"en":"Yours"}`},
 	{"/v1/chain", "PUT", "/v1/chain", `{"filters":["platform"]}`, `{"filters":["platform","one"]}`},

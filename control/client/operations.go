@@ -1194,6 +1194,18 @@ func (c *Client) GetBlocklist(ctx context.Context, r GetBlocklistRequest) (*Bloc
 	return fetch[Blocklist](ctx, c, Call{Method: http.MethodGet, Path: "/v1/blocklists/" + url.PathEscape(r.Name)})
 }
 
+// GetCampaignRecipientsRequest holds the parameters of GetCampaignRecipients.
+type GetCampaignRecipientsRequest struct {
+	// Name of the campaign: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+}
+
+// GetCampaignRecipients is GET /v1/campaigns/{name}/recipients: show who gets a
+// campaign's reports.
+func (c *Client) GetCampaignRecipients(ctx context.Context, r GetCampaignRecipientsRequest) (*Recipients, *Response, error) {
+	return fetch[Recipients](ctx, c, Call{Method: http.MethodGet, Path: "/v1/campaigns/" + url.PathEscape(r.Name) + "/recipients"})
+}
+
 // GetCampaignRequest holds the parameters of GetCampaign.
 type GetCampaignRequest struct {
 	// Name of the campaign: lower-case letters, digits, - and _, starting with a letter.
@@ -1838,8 +1850,10 @@ type GetTopClicksRequest struct {
 	// Dimension to group clicks by. bot: why a visitor is considered a bot. slug: the links
 	// of a domain or tag, or, with "missing", the slugs requested. group: the group whose
 	// code the visitor was last shown, for links without a source. hour and weekday: in the
-	// domain's time zone. One of platform, os, browser, device, country, region, language,
-	// referrer, campaign, source, route, status, bot, slug, group, hour, weekday.
+	// domain's time zone. utm_source and utm_medium: those that the 1,000 most clicked
+	// links have now. One of platform, os, browser, device, country, region, language,
+	// referrer, campaign, source, route, status, bot, slug, group, hour, weekday,
+	// utm_source, utm_medium.
 	By string `query:"by"`
 	// Maximum number of values.
 	Limit int `query:"limit"`
@@ -3010,6 +3024,25 @@ func (c *Client) PutBlocklist(ctx context.Context, r PutBlocklistRequest) (*PutB
 	return fetch[PutBlocklistResult](ctx, c, Call{Method: http.MethodPut, Path: "/v1/blocklists/" + url.PathEscape(r.Name), Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body, Endless: true})
 }
 
+// PutCampaignRecipientsRequest holds the parameters of PutCampaignRecipients.
+type PutCampaignRecipientsRequest struct {
+	// Name of the campaign: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+	Body        Recipients
+}
+
+// PutCampaignRecipients is PUT /v1/campaigns/{name}/recipients: replace the mail
+// addresses and webhooks that get a campaign's reports. They get the reports of this
+// campaign only, and stay when the campaign itself is replaced. Only mail and webhooks
+// are read from the request.
+func (c *Client) PutCampaignRecipients(ctx context.Context, r PutCampaignRecipientsRequest) (*Recipients, *Response, error) {
+	return fetch[Recipients](ctx, c, Call{Method: http.MethodPut, Path: "/v1/campaigns/" + url.PathEscape(r.Name) + "/recipients", Change: r.Change, Body: r.Body})
+}
+
 // PutCampaignRequest holds the parameters of PutCampaign.
 type PutCampaignRequest struct {
 	// Name of the campaign: lower-case letters, digits, - and _, starting with a letter.
@@ -3712,7 +3745,7 @@ type SendCampaignReportRequest struct {
 }
 
 // SendCampaignReport is POST /v1/campaigns/{name}/report: send a campaign's report now
-// to the webhooks that receive it every Monday.
+// to those who receive it every Monday.
 func (c *Client) SendCampaignReport(ctx context.Context, r SendCampaignReportRequest) (*Response, error) {
 	return c.Do(ctx, Call{Method: http.MethodPost, Path: "/v1/campaigns/" + url.PathEscape(r.Name) + "/report", Change: r.Change}, nil)
 }

@@ -240,8 +240,8 @@ type Blocklist struct {
 }
 
 type Breakdown struct {
-	// Property, as in GET /v1/stats/top. For bot, these are clicks by bots, grouped by how
-	// each was recognized.
+	// Property, as in GET /v1/stats/top. utm_source and utm_medium are those that the links
+	// have now. For bot, these are clicks by bots, grouped by how each was recognized.
 	By string `json:"by"`
 	// People's clicks with other values.
 	Other  int       `json:"other"`
@@ -536,6 +536,8 @@ type ClickCount struct {
 	// Number of distinct people: exact up to 1,024, then within 2%. Absent if there were
 	// visitors on more than one day, because people cannot be recognized across days.
 	Visitors int `json:"visitors,omitempty"`
+	// Visitors and visitor_days are estimates. They are never more than people.
+	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
 
 type ClickHint struct {
@@ -569,6 +571,8 @@ type ClickPoint struct {
 	// Number of distinct people: exact up to 1,024, then within 2%. Absent if there were
 	// visitors on more than one day, because people cannot be recognized across days.
 	Visitors int `json:"visitors,omitempty"`
+	// Visitors and visitor_days are estimates. They are never more than people.
+	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
 
 type ClickSeriesResult struct {
@@ -582,6 +586,8 @@ type ClickSeriesResult struct {
 	Coverage float64 `json:"coverage,omitempty"`
 	// First day.
 	From string `json:"from"`
+	// Only the links that you, or the saved campaign, have access to count.
+	Limited bool `json:"limited,omitempty"`
 	// One for each interval, even without clicks.
 	Points []ClickPoint `json:"points"`
 	Step   string       `json:"step"`
@@ -605,6 +611,8 @@ type ClickTopResult struct {
 	Coverage float64 `json:"coverage,omitempty"`
 	// First day.
 	From string `json:"from"`
+	// Only the links that you, or the saved campaign, have access to count.
+	Limited bool `json:"limited,omitempty"`
 	// Clicks without a value, or with an unknown one.
 	None *ClickShare `json:"none"`
 	// Clicks with other values. If a day has more than 128 values, only the 96 most
@@ -636,6 +644,8 @@ type ClickTotalsResult struct {
 	// Clicks that another service counted before the link, or the links with the tag, were
 	// imported. They are all-time totals, and are not included in the other figures.
 	ImportedClicks int `json:"imported_clicks,omitempty"`
+	// Only the links that you, or the saved campaign, have access to count.
+	Limited bool `json:"limited,omitempty"`
 	// Clicks by people.
 	People int `json:"people"`
 	// Time zone of the days.
@@ -648,6 +658,8 @@ type ClickTotalsResult struct {
 	// Number of distinct people: exact up to 1,024, then within 2%. Absent if there were
 	// visitors on more than one day, because people cannot be recognized across days.
 	Visitors int `json:"visitors,omitempty"`
+	// Visitors and visitor_days are estimates. They are never more than people.
+	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
 
 type ClickValue struct {
@@ -723,6 +735,13 @@ type Comparison struct {
 	Title   string   `json:"title"`
 	// Letter of the destination that performs better; absent: it is too early to say.
 	Winner string `json:"winner,omitempty"`
+}
+
+type Condition struct {
+	// Property, as in breakdowns, or link.
+	By string `json:"by"`
+	// Readable names of the values, any of which matches; -: none, or unknown.
+	Values []string `json:"values"`
 }
 
 type ConversionProblem struct {
@@ -890,6 +909,8 @@ type Day struct {
 	Orders   int    `json:"orders"`
 	People   int    `json:"people"`
 	Visitors int    `json:"visitors,omitempty"`
+	// Visitors are an estimate.
+	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
 
 type DeadDestination struct {
@@ -1615,6 +1636,13 @@ type ForgottenInput struct {
 	User string `json:"user"`
 }
 
+type FormerTopic struct {
+	// The former name.
+	Name string `json:"name"`
+	// What the topic is called now.
+	Topic string `json:"topic"`
+}
+
 type Gap struct {
 	// The field that takes precedence. One of live, page, split, routes, week, deep_links,
 	// preview.
@@ -2236,6 +2264,9 @@ type LinkPatchForward struct {
 type LinkPatchLive struct {
 	// Text on its page once it has ended or been archived, at most 200 characters.
 	Farewell Patch[string] `json:"farewell,omitzero"`
+	// Names that topics had before they were renamed, so that printed posters keep working.
+	// They are added and kept automatically.
+	FormerTopics Patch[[]FormerTopic] `json:"former_topics,omitzero"`
 	// Number of days for which a visitor keeps seeing the same group, 1 to 30; default: 7.
 	Keep Patch[int] `json:"keep,omitzero"`
 	// What kind of group it is, at most 30 characters: any word, or the name of a preset,
@@ -2801,6 +2832,12 @@ type Mail struct {
 	User string `json:"user,omitempty"`
 }
 
+type MailFailure struct {
+	Address string    `json:"address"`
+	At      time.Time `json:"at"`
+	Error   string    `json:"error"`
+}
+
 type ManagedCertificate struct {
 	// The only ACME challenge used; absent: any suitable one.
 	Challenge string `json:"challenge,omitempty"`
@@ -3357,9 +3394,11 @@ type Place struct {
 	Unlinked bool `json:"unlinked,omitempty"`
 	// Value of the orders after refunds, by currency.
 	Values []Value `json:"values"`
-	// Average number of distinct people per day, from the first day with clicks; absent:
-	// unknown.
+	// Average number of distinct people per day of the period; absent: unknown, or less
+	// than one.
 	Visitors int `json:"visitors,omitempty"`
+	// Visitors are an estimate, within about 2%: a day had more than 1,024.
+	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
 
 type PlacementsInput struct {
@@ -3465,6 +3504,22 @@ type Post struct {
 	Text     string `json:"text"`
 	Title    string `json:"title"`
 	Tomorrow bool   `json:"tomorrow,omitempty"`
+}
+
+type Poster struct {
+	// branch: a topic of a live code, with the scans of its poster and the clicks from its
+	// groups. poster: a placement of a QR code. One of branch, poster.
+	Kind string `json:"kind"`
+	// Members that its groups have now; absent: no app reports them.
+	Members int    `json:"members,omitempty"`
+	Name    string `json:"name"`
+	Orders  int    `json:"orders"`
+	// People's clicks.
+	People int `json:"people"`
+	// How many of them came from the QR code.
+	Scans int `json:"scans"`
+	// Value of the orders after refunds, by currency.
+	Values []Value `json:"values"`
 }
 
 type Preset struct {
@@ -3669,7 +3724,8 @@ type PutWebhookInput struct {
 	// Types of events: link.created, link.updated, link.banned, link.expired, link.deleted,
 	// link.restored, link.quota_reached, link.dead, link.first_click, live.due,
 	// live.unreachable, week.today, campaign.report, campaign.off_course, app_silent,
-	// clicks; default: all but clicks, which are sent once a second.
+	// clicks; default: all but clicks, which are sent once a second. With none alone, it
+	// gets only the reports of the campaigns that choose it.
 	Events []string `json:"events,omitempty"`
 	// Message format; default generic. One of generic, wecom, dingtalk, feishu, slack,
 	// mail.
@@ -3775,6 +3831,21 @@ type RecentVisitsResult struct {
 	Visits []RecentVisit `json:"visits"`
 }
 
+type Recipients struct {
+	// Whether a mail server is configured.
+	CanMail bool `json:"can_mail,omitempty"`
+	// Webhooks that the campaign may choose, or that get its reports anyway.
+	Choices []WebhookChoice `json:"choices,omitempty"`
+	// Addresses to which the last attempt to send a report failed. It is repeated for three
+	// days.
+	Failures []MailFailure `json:"failures,omitempty"`
+	// Mail addresses that get the reports. New ones get them in the language of the request
+	// that adds them.
+	Mail []string `json:"mail,omitempty"`
+	// Names of the webhooks that the campaign has chosen.
+	Webhooks []string `json:"webhooks,omitempty"`
+}
+
 type RecordPostInput struct {
 	// Hours of the entry, as GET /v1/weeks shows them; empty: all day.
 	Hours *string `json:"hours,omitempty"`
@@ -3782,6 +3853,15 @@ type RecordPostInput struct {
 	Skipped *bool `json:"skipped,omitempty"`
 	// Slug of the link with the weekly schedule; it must be on the same domain.
 	Week string `json:"week"`
+}
+
+type Refunds struct {
+	// Orders that were refunded in full, and are not counted as orders.
+	Full int `json:"full"`
+	// Orders that were refunded in part.
+	Partial int `json:"partial"`
+	// How much was refunded, by currency.
+	Values []Value `json:"values"`
 }
 
 type Report struct {
@@ -3819,6 +3899,8 @@ type Results struct {
 	DaysBefore []Day `json:"days_before"`
 	// Last day of the campaign; absent: it has none.
 	Ends string `json:"ends,omitempty"`
+	// First day of the campaign; absent if the results are not for one.
+	FirstDay string `json:"first_day,omitempty"`
 	// First day.
 	From string `json:"from"`
 	// The campaign's goal, always counted without the filter; absent: there is none.
@@ -3836,9 +3918,20 @@ type Results struct {
 	MinutesToOrder int `json:"minutes_to_order,omitempty"`
 	// Name of the campaign; absent if the results are not for a campaign.
 	Name string `json:"name,omitempty"`
-	Now  *Sum   `json:"now"`
+	// The scope in the reader's language, and what else the figures lack or include. Show
+	// these sentences wherever the figures go.
+	Notes []string `json:"notes"`
+	Now   *Sum     `json:"now"`
+	// Branches and placements of QR codes, most clicks first; empty if there are too many
+	// orders to examine.
+	Posters []Poster `json:"posters"`
+	// What was paid back of the orders in this period; absent: there are too many orders to
+	// look through.
+	Refunds *Refunds `json:"refunds,omitempty"`
 	// The results in a few sentences, to paste into a chat.
 	Report string `json:"report"`
+	// Place and filter that the figures are limited to.
+	Scope *Scope `json:"scope"`
 	// First day of the campaign, if it has not begun yet. Until then, the figures are
 	// today's, and do not count towards the goal.
 	Starts string `json:"starts,omitempty"`
@@ -3852,6 +3945,9 @@ type Results struct {
 	To string `json:"to"`
 	// Links whose visitors are split between several destinations.
 	Trials []Comparison `json:"trials"`
+	// The period ends today, so the last day of "before" counts only up to the present
+	// hour, too.
+	UpToHour bool `json:"up_to_hour,omitempty"`
 }
 
 type RevokeFields struct {
@@ -3954,6 +4050,21 @@ type SavedList struct {
 	URL string `json:"url,omitempty"`
 	// Filters that use it in a version that is active, staged or running as a canary.
 	UsedBy []string `json:"used_by"`
+}
+
+type Scope struct {
+	// Domain whose links count; absent: any.
+	Domain string `json:"domain,omitempty"`
+	// Only clicks that meet all these conditions count, and their orders.
+	Filter []Condition `json:"filter,omitempty"`
+	// Only some links of that place count: those that the viewer, or the creator of the
+	// campaign or the shared page, has access to.
+	Partial bool `json:"partial,omitempty"`
+	// Title of the space whose links count; absent: any space, or none.
+	Space string `json:"space,omitempty"`
+	// Only links with this tag count. Absent for a campaign, which chooses its links
+	// itself.
+	Tag string `json:"tag,omitempty"`
 }
 
 type Session struct {
@@ -4166,12 +4277,22 @@ type Statement struct {
 }
 
 type Step struct {
+	// With unseen: the topic of the live code whose poster nobody has scanned.
+	Branch string `json:"branch,omitempty"`
 	Domain string `json:"domain"`
-	// dead: a link's destination is gone. refused: many visitors were turned away; the link
-	// is the most likely place to see why. silent: visits from an app have stopped, which
-	// may be blocking the domain. unseen: nobody came through a link. winner: one
-	// destination in a split performs better. One of dead, refused, silent, unseen, winner.
+	// Name of the live code's group.
+	Group string `json:"group,omitempty"`
+	// dead: a link's destination is gone. full: a group has no places left, and none takes
+	// its visitors. codeless: a group has no code that works. expiring: it will soon be
+	// full, or its code will expire. untracked: the goal counts orders, but some links do
+	// not pass on the click's id. refused: many visitors were turned away; the link is the
+	// most likely place to see why. silent: visits from an app have stopped, which may be
+	// blocking the domain. unseen: nobody came through a link, or a branch's poster.
+	// winner: one destination in a split performs better. One of dead, full, codeless,
+	// untracked, refused, silent, expiring, unseen, winner.
 	Kind string `json:"kind"`
+	// With untracked: number of these links.
+	Links int `json:"links,omitempty"`
 	// Kind of the link, as in links.
 	Place string `json:"place,omitempty"`
 	// Id of the app's platform.
@@ -4179,7 +4300,9 @@ type Step struct {
 	// First day of the problem; with unseen, the last day on which somebody came (absent if
 	// nobody ever did).
 	Since string `json:"since,omitempty"`
-	Slug  string `json:"slug,omitempty"`
+	// Id of that group.
+	Slot int    `json:"slot,omitempty"`
+	Slug string `json:"slug,omitempty"`
 	// Confidence that it is better, in percent.
 	Sure int `json:"sure,omitempty"`
 	// Letter of the better destination.
@@ -4200,9 +4323,11 @@ type Sum struct {
 	Unconfirmed int `json:"unconfirmed,omitempty"`
 	// Value of the orders after refunds, by currency.
 	Values []Value `json:"values"`
-	// Average number of distinct people per day, from the first day with clicks; absent:
-	// unknown.
+	// Average number of distinct people per day of the period; absent: unknown, or less
+	// than one.
 	Visitors int `json:"visitors,omitempty"`
+	// Visitors are an estimate, within about 2%: a day had more than 1,024.
+	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
 
 type Target struct {
@@ -4559,6 +4684,16 @@ type Webhook struct {
 	URL           string `json:"url"`
 	// Events waiting to be delivered.
 	Waiting int `json:"waiting"`
+}
+
+type WebhookChoice struct {
+	// It gets the reports whether it is chosen or not, because it has the event
+	// campaign.report.
+	Always bool   `json:"always"`
+	Format string `json:"format"`
+	Name   string `json:"name"`
+	// Reports wait until an owner resumes or adopts it.
+	Paused bool `json:"paused,omitempty"`
 }
 
 type WebhookEvent struct {

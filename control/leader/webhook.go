@@ -43,7 +43,15 @@ func (o webhookStore) Outboxes(ctx context.Context) (all []webhook.Outbox, err e
 				Waiting: w.Waiting(), Dropped: w.Outbox.GetDropped(), GivenUp: w.Outbox.GetGivenUp(),
 			})
 		}
-		return nil
+		// Whether a campaign may still report was checked when its report was made.
+		mailbox, err := state.ReportMailbox(r)
+		if err == nil && mailbox.Outbox.GetNext() > 1 {
+			all = append(all, webhook.Outbox{
+				Webhook: mailbox.Webhook,
+				Waiting: mailbox.Waiting(), Dropped: mailbox.Outbox.GetDropped(), GivenUp: mailbox.Outbox.GetGivenUp(),
+			})
+		}
+		return err
 	})
 	return all, err
 }

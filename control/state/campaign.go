@@ -68,11 +68,14 @@ var putCampaignRow = func() *operation {
 		}
 		return store(a, op)
 	}
-	return row.within(noDomain)
+	return row.within(noDomain).needing(putCampaignVersion)
 }()
 
 func keepCampaign(a *applier, op *statepb.PutCampaign, old *statepb.Campaign) {
 	op.Campaign.CreatedBy = cmp.Or(old.GetCreatedBy(), a.command.GetActor())
+	if !op.GetSetsRecipients() {
+		op.Campaign.Recipients = old.GetRecipients()
+	}
 }
 
 // placeCampaign gives a new campaign its place, and a changed one the place that it has. A nil outcome is no refusal.

@@ -30,9 +30,19 @@ func (a *applier) announce(op *statepb.Announce) (*statepb.Outcome, error) {
 	if err != nil || op.GetDay() <= last {
 		return a.done(), err
 	}
+	reported, err := a.reportedCampaign(op)
+	if err != nil {
+		return nil, err
+	}
 	l := op.GetLink()
+	if reported != nil {
+		if err := a.mailReport(reported, l); err != nil {
+			return nil, err
+		}
+	}
 	a.events = append(a.events, event{
 		kind: op.GetType(), link: &statepb.Link{Domain: l.GetDomain(), Slug: l.GetSlug(), Title: l.GetTitle(), Tags: op.GetTags()}, english: l.GetText(), chinese: l.GetChinese(),
+		campaign: reported,
 	})
 	return a.done(), a.setPlain(announcedKey(op.GetAbout()), &statepb.Announce{Day: op.GetDay()})
 }

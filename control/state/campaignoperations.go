@@ -11,5 +11,8 @@ var campaignOperations = operationTable{
 	"put_share":       putRow(shares, (*statepb.Operation).GetPutShare, (*statepb.PutShare).GetShare, nil).within(noDomain).needing(shareVersion),
 	"delete_share":    deleteRow(shares, (*statepb.Operation).GetDeleteShare).within(noDomain),
 	"adopt":           adoptRow,
-	"announce":        {apply: call((*statepb.Operation).GetAnnounce, (*applier).announce), unaudited: true, version: CampaignVersion},
+	"announce": {
+		apply: call((*statepb.Operation).GetAnnounce, (*applier).announce), unaudited: true,
+		versionOf: announceVersion, domains: announceDomains,
+	},
 }

@@ -10,6 +10,7 @@ import "suodi/raftstore"
 //   - It has no ACME account, settings or certificates. Two clusters with one account would use up its
 //     limits for the same names, and the orders of one that visitors do not reach fail.
 //   - Its webhooks are paused: receivers would get every event twice.
+//   - For the same reason, its campaigns send no reports by mail.
 func Separate(b raftstore.Batch) error {
 	for _, prefix := range []byte{prefixIdentity, prefixRevoked, prefixJoinToken, prefixAcme} {
 		b.DeleteRange([]byte{prefix}, end([]byte{prefix}))
@@ -26,5 +27,5 @@ func Separate(b raftstore.Batch) error {
 		}
 		b.Set(webhookKey(w.GetName()), value)
 	}
-	return nil
+	return dropMailRecipients(b)
 }

@@ -57,6 +57,7 @@ type event struct {
 	zone   string               // time zone of the times in slots and posts
 	// What an event says that is not about a link.
 	english, chinese string
+	campaign         *Campaign // of a report, if it has recipients of its own
 }
 
 // noteChange adds the event for a link that was written.

@@ -123,7 +123,11 @@ func (a *applier) newEvent(kind string, number, count int, links ...*statepb.Eve
 
 // sendEvents puts the command's events that a webhook wants into its outbox.
 func (a *applier) sendEvents(w *Webhook) error {
-	for _, e := range a.told(func(e *event) bool { return slices.Contains(w.GetEvents(), e.kind) && w.wants(e.link) }) {
+	gets := func(e *event) bool {
+		isChosen := e.campaign != nil && e.campaign.HasChosen(w) && e.campaign.MayChoose(w)
+		return isChosen || slices.Contains(w.GetEvents(), e.kind) && w.wants(e.link)
+	}
+	for _, e := range a.told(gets) {
 		put := a.put
 		if e.GetType() == EventClicks {
 			put = a.putClicks

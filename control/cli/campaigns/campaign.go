@@ -36,7 +36,7 @@ func Command(c *command.Line) *cobra.Command {
 				{"updated", output.Time(a.UpdatedAt) + " by " + output.Who(a.UpdatedBy, a.UpdatedByName)},
 			}
 		}),
-		setCommand(c, campaigns), reportCommand(c),
+		setCommand(c, campaigns), reportCommand(c), recipientsCommand(c),
 		campaigns.Adopt(c, "Adopt a campaign, so that its reports, alarms and shared pages go on"),
 		campaigns.Delete(c, "Delete a campaign, but keep its links and their statistics"),
 	)
@@ -100,11 +100,7 @@ func reportCommand(c *command.Line) *cobra.Command {
 		Use: "report NAME", Short: "Summarize a campaign's results in a few sentences", Args: usage.Args("the campaign's name"), ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if send {
-				_, err := c.Do(cmd.Context(), client.Call{Method: http.MethodPost, Path: "/v1/campaigns/" + url.PathEscape(args[0]) + "/report"}, nil)
-				if err == nil {
-					c.Say("sent to the webhooks that receive campaign reports")
-				}
-				return err
+				return sendReport(cmd.Context(), c, args[0])
 			}
 			var results struct{ Report string }
 			got, err := c.Do(cmd.Context(), client.Call{Method: http.MethodGet, Path: "/v1/results", Query: url.Values{"saved": args}}, &results)
@@ -115,7 +111,7 @@ func reportCommand(c *command.Line) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&send, "send", false, "send it now to the webhooks that receive campaign reports")
+	cmd.Flags().BoolVar(&send, "send", false, "send it now to those who get it on Mondays")
 	return cmd
 }
 

@@ -24,11 +24,15 @@ var dimensions = []string{
 	"slug", "referrer", "country", "region", "platform", "os", "browser", "device", "language", "campaign", "source", "route", "status", "bot", "group", "hour", "weekday",
 }
 
+// groupings are the dimensions, and the properties of links that their clicks can be added up by.
+var groupings = append(slices.Clone(dimensions), "utm_source", "utm_medium")
+
 // question is the query that the command line describes.
 type question struct {
 	client.GetClickTotalsRequest
 	dimension string
 	where     []string // properties as NAME=VALUE
+	filters   []string // all properties, also those of --campaign
 	each      bool
 	step      string
 	limit     int
@@ -79,18 +83,18 @@ comes on two days counts twice.`,
 	flags.StringVar(&q.Tag, "tag", "", "only clicks on links with this `tag`")
 	flags.StringArrayVar(&q.Campaign, "campaign", nil, "only clicks with this `name` as utm_campaign")
 	flags.StringVar(&q.Saved, "saved", "", "only clicks on the links in this campaign (`name` in suodi campaign list), during its dates")
-	flags.StringArrayVar(&q.where, "where", nil, "only clicks with this `property=value`, such as country=DE; properties are link and those that --by accepts, except slug. Repeat the flag for other properties, or for more values of the same one; use - for clicks without a value")
+	flags.StringArrayVar(&q.where, "where", nil, "only clicks with this `property=value`, such as country=DE; properties are link and those that --by accepts, except slug and utm_…. Repeat the flag for other properties, or for more values of the same one; use - for clicks without a value")
 	flags.BoolVar(&q.each, "each", false, "list individual clicks, newest first; with --format, all of them")
 	flags.BoolVar(&q.Missing, "missing", false, "show visits to slugs that do not exist")
 	flags.StringVar(&q.From, "from", "", "first `day`, such as 2026-12-01")
 	flags.StringVar(&q.To, "to", "", "last `day`; default today")
 	flags.IntVar(&q.Days, "days", 0, "`number` of days up to today (default 30, or the whole campaign)")
-	flags.StringVar(&q.dimension, "by", "", "list the most frequent values of a `dimension`: "+strings.Join(dimensions, ", "))
+	flags.StringVar(&q.dimension, "by", "", "list the most frequent values of a `dimension`: "+strings.Join(groupings, ", "))
 	flags.StringVar(&q.step, "step", "", "list clicks by `unit` of time: minute (of the last two hours), hour, day, week, month, year")
 	flags.IntVar(&q.limit, "limit", q.limit, "maximum `number` of values")
 	flags.StringVar(&q.format, "format", "", "`format` of the output: csv or ndjson")
 	usage.Complete(cmd, "domain", c.CompleteDomains)
-	for name, words := range map[string][]string{"by": dimensions, "step": {"minute", "hour", "day", "week", "month", "year"}, "format": {"csv", "ndjson"}} {
+	for name, words := range map[string][]string{"by": groupings, "step": {"minute", "hour", "day", "week", "month", "year"}, "format": {"csv", "ndjson"}} {
 		usage.Complete(cmd, name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
 	}
 	for _, name := range []string{"tag", "campaign", "saved", "from", "to", "days", "limit"} {
@@ -105,6 +109,10 @@ func (q *question) check(cmd *cobra.Command) error {
 	if q.format != "" && q.format != "csv" && q.format != "ndjson" {
 		return usage.Wrong(cmd, "--format %s: must be csv or ndjson", q.format)
 	}
+	for _, name := range q.Campaign {
+		q.filters = append(q.filters, "campaign="+name)
+	}
+	q.filters = append(q.filters, q.where...)
 	properties := map[string][]string{}
 	for _, one := range q.where {
 		name, value, found := strings.Cut(one, "=")
@@ -181,24 +189,29 @@ func (q *question) answer(ctx context.Context, c *command.Line, s *command.Sessi
 		if err != nil || c.JSON {
 			return c.WriteUnless(s.Explain(err), got)
 		}
+		scope := q.scope(period{top.From, top.To, top.TimeZone, top.Limited})
 		if q.format != "" {
-			return writeRows(c.Stdout, q.format, topRows(top))
+			return writeRows(c.Stdout, q.format, withScope(topRows(top), scope))
 		}
+		c.Say("%s", output.Printable(scope))
 		return q.showTop(c, top)
 	case q.step != "":
 		series, got, err := q.series(ctx, s)
 		if err != nil || c.JSON {
 			return c.WriteUnless(s.Explain(err), got)
 		}
+		scope := q.scope(period{series.From, series.To, series.TimeZone, series.Limited})
 		if q.format != "" {
-			return writeRows(c.Stdout, q.format, seriesRows(series))
+			return writeRows(c.Stdout, q.format, withScope(seriesRows(series), scope))
 		}
+		c.Say("%s", output.Printable(scope))
 		return showSeries(c, series)
 	}
 	totals, got, err := s.GetClickTotals(ctx, q.GetClickTotalsRequest)
 	if err != nil || c.JSON {
 		return c.WriteUnless(s.Explain(err), got)
 	}
+	c.Say("%s", output.Printable(q.scope(period{totals.From, totals.To, totals.TimeZone, totals.Limited})))
 	return q.overview(ctx, c, s, totals)
 }
 
@@ -231,6 +244,9 @@ func (q *question) overview(ctx context.Context, c *command.Line, s *command.Ses
 	visitors, name := totals.Visitors, "visitors"
 	if totals.Visitors != totals.VisitorDays {
 		visitors, name = totals.VisitorDays, "daily visitors, summed"
+	}
+	if totals.VisitorsEstimated {
+		name += " (estimated)"
 	}
 	width := len(output.Grouped(max(totals.People, totals.Bots, visitors)))
 	number := func(n int) string { return fmt.Sprintf("%*s", width, output.Grouped(n)) }

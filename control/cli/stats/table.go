@@ -95,13 +95,21 @@ func showSeries(c *command.Line, series *client.ClickSeriesResult) error {
 	}
 	var rows [][]string
 	for _, p := range series.Points {
-		cells := []string{p.At.Format(layout), output.Grouped(p.People), output.Grouped(p.VisitorDays), output.Grouped(p.Bots), bar(p.People, most)}
+		cells := []string{p.At.Format(layout), output.Grouped(p.People), visitorsOf(p), output.Grouped(p.Bots), bar(p.People, most)}
 		if short {
 			cells = append(cells[:2], cells[3:]...)
 		}
 		rows = append(rows, cells)
 	}
 	return c.Table(header...).Write(rows)
+}
+
+// visitorsOf returns the visitors of a point, with a tilde before an estimate.
+func visitorsOf(p client.ClickPoint) string {
+	if p.VisitorsEstimated {
+		return "~" + output.Grouped(p.VisitorDays)
+	}
+	return output.Grouped(p.VisitorDays)
 }
 
 // bar draws a number relative to the largest one.
@@ -134,7 +142,7 @@ func seriesRows(series *client.ClickSeriesResult) (rows [][]field) {
 	for _, p := range series.Points {
 		row := []field{{"at", p.At.Format(time.RFC3339)}, {"people", p.People}, {"bots", p.Bots}}
 		if series.Step != "hour" && series.Step != "minute" {
-			row = append(row, field{"visitor_days", p.VisitorDays})
+			row = append(row, field{"visitor_days", p.VisitorDays}, field{"visitors_estimated", p.VisitorsEstimated})
 		}
 		rows = append(rows, row)
 	}

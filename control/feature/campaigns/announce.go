@@ -22,6 +22,9 @@ import (
 // announceInterval is how often a node looks whether something is due.
 const announceInterval = time.Minute
 
+// mailPause is the least time between two reports by mail that somebody asks for.
+const mailPause = time.Minute
+
 type sendReportInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
@@ -30,7 +33,7 @@ type sendReportInput struct {
 func (s *Service) registerReports(to *endpoint.Operations) {
 	send := endpoint.Operation(
 		"send-campaign-report", "POST /v1/campaigns/{name}/report", "campaigns",
-		"Send a campaign's report now to the webhooks that receive it every Monday",
+		"Send a campaign's report now to those who receive it every Monday",
 	)
 	send.DefaultStatus = http.StatusAccepted
 	endpoint.Register(to, send, s.sendReport)
@@ -54,12 +57,9 @@ func (s *Service) sendReport(ctx context.Context, in *sendReportInput) (*endpoin
 
 // reportingCampaign returns a campaign whose report the caller may have sent.
 func (s *Service) reportingCampaign(ctx context.Context, r raftstore.Reader, name string) (*state.Campaign, error) {
-	saved, err := state.GetCampaign(r, name)
+	saved, err := ownCampaign(ctx, r, name)
 	if err != nil {
 		return nil, err
-	}
-	if saved == nil || !saved.ChangeableWith(endpoint.CallerOf(ctx).Grant()) {
-		return nil, endpoint.Problem(http.StatusNotFound, "there is no campaign "+name)
 	}
 	holds, err := state.NewMandates(r, s.Now()).Holds(saved.Mandate())
 	if err != nil {
@@ -69,7 +69,20 @@ func (s *Service) reportingCampaign(ctx context.Context, r raftstore.Reader, nam
 		return nil, endpoint.Problem(http.StatusConflict,
 			"the reports of campaign "+name+" are paused, because one of its authors can no longer see its figures; adopt it first")
 	}
-	return saved, nil
+	return saved, s.checkMailPause(r, saved)
+}
+
+// checkMailPause refuses to mail a report again at once: its recipients have not asked for any.
+func (s *Service) checkMailPause(r raftstore.Reader, saved *state.Campaign) error {
+	if len(saved.GetRecipients().GetMail()) == 0 {
+		return nil
+	}
+	report := schedule.ReportNow(saved, s.Now())
+	last, err := state.Announced(r, report.About)
+	if err == nil && s.Now().Sub(time.Unix(last, 0)) < mailPause {
+		return endpoint.Problem(http.StatusConflict, "the report was sent less than a minute ago; wait before sending it again")
+	}
+	return err
 }
 
 // KeepAnnouncing sends the reports and alarms that are due, until ctx ends.

@@ -58,7 +58,7 @@ func (s *Service) resultsOf(
 // reportText puts results into words, with the address of the page that shares them, if there is one.
 func (s *Service) reportText(caller endpoint.Caller, results *campaign.Results, share *shareStatus) string {
 	chinese := caller.ReadsChinese()
-	if share == nil {
+	if share == nil || results.Scope.IsFiltered() { // The page shows other figures than a filtered report.
 		return results.Text(chinese, "")
 	}
 	caller.MarkSecret()

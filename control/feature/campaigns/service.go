@@ -26,6 +26,7 @@ func New(core *endpoint.Core, stats *stats.Service) *Service {
 func (s *Service) Register(to *endpoint.Operations) {
 	s.registerCampaigns(to)
 	s.registerReports(to)
+	s.registerRecipients(to)
 	s.registerResults(to)
 	s.registerShares(to)
 	s.registerSharedPages(to)

@@ -15,6 +15,7 @@ type ClickCount struct {
 	// Numbers of visitors are pointers, because unknown ones are left out.
 	Visitors    *uint64 `json:"visitors,omitempty" doc:"Number of distinct people: exact up to 1,024, then within 2%. Absent if there were visitors on more than one day, because people cannot be recognized across days."`
 	VisitorDays *uint64 `json:"visitor_days,omitempty" doc:"Sum of each day's visitors: people who come on two days count twice. Absent for tags with too many links."`
+	Estimated   bool    `json:"visitors_estimated,omitempty" doc:"Visitors and visitor_days are estimates. They are never more than people."`
 	Bots        uint64  `json:"bots" doc:"Clicks by crawlers, previews and other programs, not included in \"people\"."`
 }
 
@@ -23,6 +24,7 @@ func countOf(total report.Total) ClickCount {
 	if total.Unseen {
 		return count
 	}
+	count.Estimated = total.Estimated
 	count.VisitorDays = &total.Visitors
 	if total.Days <= 1 {
 		count.Visitors = &total.Visitors
@@ -35,10 +37,11 @@ type ClickPeriod struct {
 	From     string `json:"from" doc:"First day."`
 	To       string `json:"to" doc:"Last day."`
 	TimeZone string `json:"time_zone" doc:"Time zone of the days."`
+	Limited  bool   `json:"limited,omitempty" doc:"Only the links that you, or the saved campaign, have access to count."`
 }
 
 func periodOf(q *question.Question) ClickPeriod {
-	return ClickPeriod{From: q.From.String(), To: q.To.String(), TimeZone: q.Zone.String()}
+	return ClickPeriod{From: q.From.String(), To: q.To.String(), TimeZone: q.Zone.String(), Limited: q.Limited}
 }
 
 // ClickCoverage says how much a filtered answer is based on.

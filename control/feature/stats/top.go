@@ -15,7 +15,7 @@ import (
 
 type clickTopInput struct {
 	question.Filter
-	By    string `query:"by" required:"true" enum:"platform,os,browser,device,country,region,language,referrer,campaign,source,route,status,bot,slug,group,hour,weekday" doc:"Dimension to group clicks by. bot: why a visitor is considered a bot. slug: the links of a domain or tag, or, with \"missing\", the slugs requested. group: the group whose code the visitor was last shown, for links without a source. hour and weekday: in the domain's time zone."`
+	By    string `query:"by" required:"true" enum:"platform,os,browser,device,country,region,language,referrer,campaign,source,route,status,bot,slug,group,hour,weekday,utm_source,utm_medium" doc:"Dimension to group clicks by. bot: why a visitor is considered a bot. slug: the links of a domain or tag, or, with \"missing\", the slugs requested. group: the group whose code the visitor was last shown, for links without a source. hour and weekday: in the domain's time zone. utm_source and utm_medium: those that the 1,000 most clicked links have now."`
 	Limit int    `query:"limit" default:"10" minimum:"1" maximum:"1000" doc:"Maximum number of values."`
 }
 
@@ -55,6 +55,9 @@ func (s *Service) registerTop(to *endpoint.Operations) {
 }
 
 func (s *Service) getTop(ctx context.Context, in *clickTopInput) (*clickTopOutput, error) {
+	if in.By == question.UTMSource || in.By == question.UTMMedium {
+		return s.getTopByUTM(ctx, in)
+	}
 	by, err := report.ParseDimension(in.By)
 	if err != nil {
 		return nil, err

@@ -131,6 +131,9 @@ func (v *Visitors) Count() uint64 {
 	return uint64(math.Round(estimate(having)))
 }
 
+// IsEstimate reports whether there are too many visitors for Count to be exact.
+func (v *Visitors) IsEstimate() bool { return v.registers != nil }
+
 // estimate is the improved raw estimator of Otmar Ertl, "New cardinality estimation
 // algorithms for HyperLogLog sketches" (2017), algorithm 6. It needs no corrections for
 // small or large numbers.

@@ -67,7 +67,7 @@ func TestText(t *testing.T) {
 	r := &campaign.Results{
 		Title: "春茶上新", From: "2026-03-15", To: "2026-03-21", Goal: &campaign.Goal{Of: "orders", Target: 1500, Reached: 1142, Expected: 1700, On: "2026-03-28"},
 		Days: make([]campaign.Day, 7), Now: campaign.Sum{People: 12480, Orders: 412, Values: []campaign.Value{{Currency: "CNY", Amount: 36250}}},
-		Before: campaign.Sum{People: 10576}, Links: []campaign.Place{{Title: "地铁站北口", Sum: campaign.Sum{Orders: 140}}, {Title: "福利群 3"}},
+		Before: campaign.Sum{People: 10576}, Links: []campaign.Place{{Title: "地铁站北口", Sum: campaign.Sum{Orders: 140}}, {Title: "福利群 3", State: "live"}},
 		Steps: []campaign.Step{{Kind: "unseen", Title: "政务大厅", LinkKind: "poster"}},
 	}
 	for chinese, want := range map[bool]string{
@@ -75,7 +75,7 @@ func TestText(t *testing.T) {
 
 访问 12,480 次，比前一周多 18%。成交 412 单，36,250 元。
 
-“地铁站北口”最给力，三分之一的订单是它带来的。
+“地铁站北口”最给力，带来 140 单。
 
 目标 1,500 单，已经做到 1,142 单。照这个速度，3月28日就能达成。
 
@@ -86,7 +86,7 @@ func TestText(t *testing.T) {
 
 12,480 clicks, 18% more than the week before. 412 orders, worth 36,250 CNY.
 
-“地铁站北口” did best, with a third of the orders.
+“地铁站北口” did best, with 140 orders.
 
 So far, we have 1,142 of the 1,500 orders we want. At this pace, we will get there on 28 March.
 
@@ -100,7 +100,7 @@ More: https://go.example/r`,
 	}
 	few := &campaign.Results{Now: campaign.Sum{People: 100, Orders: 1}, Links: []campaign.Place{{Title: "shop", Sum: campaign.Sum{Orders: 1, People: 21}}, {Title: "station", Sum: campaign.Sum{People: 79}}}}
 	few.Now.Unconfirmed = 1
-	if got := few.Text(false, ""); !strings.Contains(got, "“station” did best, with most of the clicks") || !strings.Contains(got, "1 order (not confirmed by the shop)") {
+	if got := few.Text(false, ""); !strings.Contains(got, "“station” did best, with 79 clicks") || !strings.Contains(got, "1 order (not confirmed by the shop)") {
 		t.Errorf("of few orders: %s", got)
 	}
 	even := &campaign.Results{Now: campaign.Sum{People: 932, Orders: 162}, Goal: &campaign.Goal{Of: "orders", Target: 200, Reached: 162}}

@@ -5,6 +5,13 @@ import (
 	"time"
 )
 
+// What a goal counts.
+const (
+	ofClicks  = "clicks"
+	ofOrders  = "orders"
+	ofMembers = "members"
+)
+
 // Goal is how far a campaign has come.
 type Goal struct {
 	Of       string `json:"of" enum:"clicks,orders,members"`

@@ -17,19 +17,26 @@ type Results struct {
 	From     string    `json:"from" doc:"First day."`
 	To       string    `json:"to" doc:"Last day, or today if that is earlier."`
 	Starts   string    `json:"starts,omitempty" doc:"First day of the campaign, if it has not begun yet. Until then, the figures are today's, and do not count towards the goal."`
+	FirstDay string    `json:"first_day,omitempty" doc:"First day of the campaign; absent if the results are not for one."`
 	Ends     string    `json:"ends,omitempty" doc:"Last day of the campaign; absent: it has none."`
 	TimeZone string    `json:"time_zone" doc:"Time zone of the days."`
 	AsOf     time.Time `json:"as_of" doc:"When the figures were read."`
 
-	Coverage float64 `json:"coverage" doc:"Share of the clicks and orders that the figures are based on, from 0 to 1. Filters miss clicks without details, which are kept only for a limited time, and, if there are very many orders, the oldest ones. For very many links and days, some links may be missing."`
-	Goal     *Goal   `json:"goal,omitempty" doc:"The campaign's goal, always counted without the filter; absent: there is none."`
-	Now      Sum     `json:"now"`
-	Before   Sum     `json:"before" doc:"Figures for the same days of the campaign named in \"compared\", or for the same number of days before."`
-	Compared string  `json:"compared,omitempty" doc:"Title of the campaign that it is compared with."`
-	Imported uint64  `json:"imported_clicks,omitempty" doc:"Clicks that another service counted before the links were imported. They are all-time totals, and are not included in the other figures."`
-	Minutes  *int    `json:"minutes_to_order,omitempty" doc:"Half of the orders came within this many minutes of the click."`
+	Scope Scope    `json:"scope" doc:"Place and filter that the figures are limited to."`
+	Notes []string `json:"notes" doc:"The scope in the reader's language, and what else the figures lack or include. Show these sentences wherever the figures go."`
+
+	Coverage float64  `json:"coverage" doc:"Share of the clicks and orders that the figures are based on, from 0 to 1. Filters miss clicks without details, which are kept only for a limited time, and, if there are very many orders, the oldest ones. For very many links and days, some links may be missing."`
+	Goal     *Goal    `json:"goal,omitempty" doc:"The campaign's goal, always counted without the filter; absent: there is none."`
+	Now      Sum      `json:"now"`
+	Before   Sum      `json:"before" doc:"Figures for the same days of the campaign named in \"compared\", or for the same number of days before."`
+	UpToHour bool     `json:"up_to_hour,omitempty" doc:"The period ends today, so the last day of \"before\" counts only up to the present hour, too."`
+	Refunds  *Refunds `json:"refunds,omitempty" doc:"What was paid back of the orders in this period; absent: there are too many orders to look through."`
+	Compared string   `json:"compared,omitempty" doc:"Title of the campaign that it is compared with."`
+	Imported uint64   `json:"imported_clicks,omitempty" doc:"Clicks that another service counted before the links were imported. They are all-time totals, and are not included in the other figures."`
+	Minutes  *int     `json:"minutes_to_order,omitempty" doc:"Half of the orders came within this many minutes of the click."`
 
 	Links      []Place      `json:"links" doc:"What brought people in, most orders or clicks first."`
+	Posters    []Poster     `json:"posters" doc:"Branches and placements of QR codes, most clicks first; empty if there are too many orders to examine."`
 	Breakdowns []Breakdown  `json:"breakdowns" doc:"Who they were."`
 	Days       []Day        `json:"days"`
 	DaysBefore []Day        `json:"days_before" doc:"The whole comparison period, even if this period is not over yet."`
@@ -44,10 +51,18 @@ type Results struct {
 type Sum struct {
 	People      uint64  `json:"people" doc:"People's clicks."`
 	Bots        uint64  `json:"bots" doc:"Clicks by bots, not included in \"people\"."`
-	Visitors    uint64  `json:"visitors,omitempty" doc:"Average number of distinct people per day, from the first day with clicks; absent: unknown."`
+	Visitors    uint64  `json:"visitors,omitempty" doc:"Average number of distinct people per day of the period; absent: unknown, or less than one."`
+	Estimated   bool    `json:"visitors_estimated,omitempty" doc:"Visitors are an estimate, within about 2%: a day had more than 1,024."`
 	Orders      uint64  `json:"orders"`
 	Unconfirmed uint64  `json:"unconfirmed,omitempty" doc:"How many of these orders were reported only by browsers or postbacks."`
 	Values      []Value `json:"values" doc:"Value of the orders after refunds, by currency."`
+}
+
+// Refunds are what was paid back. Sums have only what is left.
+type Refunds struct {
+	Full    uint64  `json:"full" doc:"Orders that were refunded in full, and are not counted as orders."`
+	Partial uint64  `json:"partial" doc:"Orders that were refunded in part."`
+	Values  []Value `json:"values" doc:"How much was refunded, by currency."`
 }
 
 // Value is an amount of money.
@@ -80,6 +95,7 @@ type Place struct {
 
 	Opens        *time.Time `json:"opens,omitempty" doc:"When the link opens; absent unless state is soon."`
 	LacksClickID bool       `json:"unlinked,omitempty" doc:"Its destination does not get the click's id, so no orders can be credited to it: see click_parameter."`
+	IsPartners   bool       `json:"-"` // It is a partner's link.
 	Sum
 	Days    []uint64 `json:"days" doc:"People's clicks on each day, for at most 100 links. Only the last 62 days are kept, so the list ends with the period, but may begin later."`
 	Minutes *int     `json:"minutes_to_order,omitempty" doc:"Half of its orders came within this many minutes of the click."`
@@ -87,7 +103,7 @@ type Place struct {
 
 // Breakdown has the clicks by one property.
 type Breakdown struct {
-	By     string    `json:"by" doc:"Property, as in GET /v1/stats/top. For bot, these are clicks by bots, grouped by how each was recognized."`
+	By     string    `json:"by" doc:"Property, as in GET /v1/stats/top. utm_source and utm_medium are those that the links have now. For bot, these are clicks by bots, grouped by how each was recognized."`
 	Values []Portion `json:"values"`
 	Other  uint64    `json:"other" doc:"People's clicks with other values."`
 }
@@ -105,20 +121,25 @@ type Portion struct {
 
 // Day is a day's figures.
 type Day struct {
-	Day      string `json:"day"`
-	People   uint64 `json:"people"`
-	Visitors uint64 `json:"visitors,omitempty"`
-	Bots     uint64 `json:"bots"`
-	Orders   uint64 `json:"orders"`
+	Day       string `json:"day"`
+	People    uint64 `json:"people"`
+	Visitors  uint64 `json:"visitors,omitempty"`
+	Estimated bool   `json:"visitors_estimated,omitempty" doc:"Visitors are an estimate."`
+	Bots      uint64 `json:"bots"`
+	Orders    uint64 `json:"orders"`
 }
 
 // Step is something to be done.
 type Step struct {
-	Kind     string `json:"kind" enum:"dead,refused,silent,unseen,winner" doc:"dead: a link's destination is gone. refused: many visitors were turned away; the link is the most likely place to see why. silent: visits from an app have stopped, which may be blocking the domain. unseen: nobody came through a link. winner: one destination in a split performs better."`
+	Kind     string `json:"kind" enum:"dead,full,codeless,untracked,refused,silent,expiring,unseen,winner" doc:"dead: a link's destination is gone. full: a group has no places left, and none takes its visitors. codeless: a group has no code that works. expiring: it will soon be full, or its code will expire. untracked: the goal counts orders, but some links do not pass on the click's id. refused: many visitors were turned away; the link is the most likely place to see why. silent: visits from an app have stopped, which may be blocking the domain. unseen: nobody came through a link, or a branch's poster. winner: one destination in a split performs better."`
 	Domain   string `json:"domain"`
 	Slug     string `json:"slug,omitempty"`
 	Title    string `json:"title,omitempty" doc:"Title of the link."`
 	LinkKind string `json:"place,omitempty" doc:"Kind of the link, as in links."`
+	Group    string `json:"group,omitempty" doc:"Name of the live code's group."`
+	Slot     uint32 `json:"slot,omitempty" doc:"Id of that group."`
+	Branch   string `json:"branch,omitempty" doc:"With unseen: the topic of the live code whose poster nobody has scanned."`
+	Links    int    `json:"links,omitempty" doc:"With untracked: number of these links."`
 	Platform string `json:"platform,omitempty" doc:"Id of the app's platform."`
 	English  string `json:"-"` // name of the app
 	Chinese  string `json:"-"`
@@ -130,13 +151,14 @@ type Step struct {
 
 // Count adds up the clicks of some days.
 func Count(days []Day) (sum Sum) {
-	counted := uint64(0)
 	for _, d := range days {
-		if sum.People, sum.Bots, sum.Visitors = sum.People+d.People, sum.Bots+d.Bots, sum.Visitors+d.Visitors; sum.People > 0 {
-			counted++
-		}
+		sum.People += d.People
+		sum.Bots += d.Bots
+		sum.Visitors += d.Visitors
+		sum.Estimated = sum.Estimated || d.Estimated
 	}
-	sum.Visitors = (sum.Visitors + counted/2) / max(counted, 1)
+	count := uint64(max(len(days), 1))
+	sum.Visitors = (sum.Visitors + count/2) / count
 	return sum
 }
 
@@ -177,6 +199,12 @@ func (r *Results) HideValues() {
 	r.Now.Values, r.Before.Values = []Value{}, []Value{}
 	for i := range r.Links {
 		r.Links[i].Values = []Value{}
+	}
+	for i := range r.Posters {
+		r.Posters[i].Values = []Value{}
+	}
+	if r.Refunds != nil {
+		r.Refunds.Values = []Value{}
 	}
 	for _, b := range r.Breakdowns {
 		for i := range b.Values {

@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -14,24 +13,30 @@ import (
 // Text returns a report to paste into a chat, as a colleague would write it: in Chinese or English, without
 // anything to be edited. More is the address of the page; empty: none.
 func (r *Results) Text(chinese bool, more string) string {
-	w := words{message.NewPrinter(language.English), chinese}
-	parts := []string{w.head(r), w.visits(r), w.best(r), w.goal(r), w.next(r)}
+	w := newWords(chinese)
+	head := strings.Join(append([]string{w.head(r)}, r.Limits(chinese)...), "\n")
+	parts := []string{head, w.join([]string{w.clicks(r), w.orders(r), w.refunds(r)}), w.ranking(r), w.goal(r), w.next(r)}
 	if more != "" {
 		parts = append(parts, w.say("详细数据 %s", "More: %s", more))
 	}
-	var b strings.Builder
-	for _, part := range parts {
-		if part != "" {
-			b.WriteString("\n\n" + part)
-		}
-	}
-	return strings.TrimSpace(b.String())
+	return strings.Join(withoutEmpty(parts), "\n\n")
+}
+
+func withoutEmpty(texts []string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
 // words writes sentences in one of two languages.
 type words struct {
 	*message.Printer // groups digits, in both
 	chinese          bool
+}
+
+func newWords(chinese bool) words { return words{message.NewPrinter(language.English), chinese} }
+
+// join makes a paragraph of those sentences that are not empty.
+func (w words) join(sentences []string) string {
+	return strings.Join(withoutEmpty(sentences), w.say("", " "))
 }
 
 func (w words) say(chinese, english string, values ...any) string {
@@ -52,7 +57,16 @@ func (w words) day(day string) string {
 	return at.Format("2 January")
 }
 
+// head says what the report is about, and until when if its last day is not over.
 func (w words) head(r *Results) string {
+	zone, err := time.LoadLocation(r.TimeZone)
+	if err != nil || r.AsOf.In(zone).Format(time.DateOnly) != r.To {
+		return w.period(r)
+	}
+	return w.say("%s（截至 %s）", "%s (as of %s)", w.period(r), r.AsOf.In(zone).Format(w.say("15:04", "15:04 MST")))
+}
+
+func (w words) period(r *Results) string {
 	title := r.Title
 	if title == "" {
 		title = w.say("全部短链", "All links")
@@ -76,6 +90,8 @@ func (w words) before(r *Results) string {
 	switch days := len(r.Days); {
 	case r.Compared != "":
 		return r.Compared
+	case days == 1 && r.UpToHour:
+		return w.say("昨天同一时段", "yesterday up to this hour")
 	case days == 1:
 		return w.say("前一天", "the day before")
 	case days == 7:
@@ -85,9 +101,9 @@ func (w words) before(r *Results) string {
 	}
 }
 
-func (w words) visits(r *Results) string {
+func (w words) clicks(r *Results) string {
 	text := ""
-	if r.Coverage > 0 && r.Coverage < 0.99 {
+	if r.isIncomplete() {
 		text = w.say("至少", "At least ")
 	}
 	now, before, than := r.Now.People, r.Before.People, w.before(r)
@@ -108,26 +124,49 @@ func (w words) visits(r *Results) string {
 			text += w.say("，和%s持平", ", as many as %s", than)
 		}
 	}
-	text += w.say("。", ".")
-	if r.Now.Orders > 0 {
-		text += w.say("", " ") + w.count(r.Now.Orders, "成交 %d 单", "order")
-		if r.Now.Unconfirmed == r.Now.Orders {
-			text += w.say("（商店还没确认）", " (not confirmed by the shop)")
-		} else if r.Now.Unconfirmed > 0 {
-			text += w.say("（其中 %d 单商店还没确认）", " (%d of them not confirmed by the shop)", r.Now.Unconfirmed)
+	return text + w.say("。", ".")
+}
+
+func (w words) orders(r *Results) string {
+	if r.Now.Orders == 0 {
+		return ""
+	}
+	text := w.count(r.Now.Orders, "成交 %d 单", "order")
+	if r.Now.Unconfirmed == r.Now.Orders {
+		text += w.say("（商店还没确认）", " (not confirmed by the shop)")
+	} else if r.Now.Unconfirmed > 0 {
+		text += w.say("（其中 %d 单商店还没确认）", " (%d of them not confirmed by the shop)", r.Now.Unconfirmed)
+	}
+	if len(r.Now.Values) > 0 {
+		text += w.say("，%s", ", worth %s", w.amounts(r.Now.Values))
+	}
+	return text + w.say("。", ".")
+}
+
+func (w words) refunds(r *Results) string {
+	if r.Refunds == nil || len(r.Refunds.Values) == 0 {
+		return ""
+	}
+	text := w.say("已扣除退款 %s", "Refunds of %s are deducted", w.amounts(r.Refunds.Values))
+	if r.Refunds.Full > 0 {
+		orders := w.amount(ofOrders, r.Refunds.Full)
+		text += w.say("，全额退款的 %s没有计入", ", and with them %s refunded in full", orders)
+	}
+	return text + w.say("。", ".")
+}
+
+// amounts lists sums of money in several currencies.
+func (w words) amounts(values []Value) string {
+	text := ""
+	for i, v := range values {
+		switch {
+		case i == 0:
+		case i < len(values)-1:
+			text += w.say("、", ", ")
+		default:
+			text += w.say("、", " and ")
 		}
-		for i, v := range r.Now.Values {
-			switch {
-			case i == 0:
-				text += w.say("，", ", worth ")
-			case i < len(r.Now.Values)-1:
-				text += w.say("、", ", ")
-			default:
-				text += w.say("、", " and ")
-			}
-			text += w.money(v)
-		}
-		text += w.say("。", ".")
+		text += w.money(v)
 	}
 	return text
 }
@@ -146,44 +185,6 @@ func (w words) money(v Value) string {
 	return amount + " " + v.Currency
 }
 
-// best praises the place that brought most.
-func (w words) best(r *Results) string {
-	if len(r.Links) < 2 {
-		return ""
-	}
-	count, all, what := func(p Place) uint64 { return p.Orders }, r.Now.Orders, w.say("订单", "orders")
-	if all < 10 {
-		count, all, what = func(p Place) uint64 { return p.People }, r.Now.People, w.say("访问", "clicks")
-	}
-	best := slices.MaxFunc(r.Links, func(a, b Place) int { return cmp.Compare(count(a), count(b)) })
-	switch {
-	case all < 10:
-		return ""
-	case 5*count(best) >= all:
-	case slices.ContainsFunc(r.Links, func(p Place) bool { return p.Title != best.Title && count(p) == count(best) }):
-		return ""
-	case what == w.say("访问", "clicks"):
-		return w.say("“%s”最给力，带来 %d 次访问。", "“%s” did best, with %d clicks.", best.Title, count(best))
-	default:
-		return w.say("“%s”最给力，带来 %d 单。", "“%s” did best, with %d orders.", best.Title, count(best))
-	}
-	return w.say("“%[1]s”最给力，%[2]s的%[3]s是它带来的。", "“%[1]s” did best, with %[2]s of the %[3]s.", best.Title, w.part(count(best), all), what)
-}
-
-func (w words) part(of, all uint64) string {
-	for _, part := range []struct {
-		from             float64
-		chinese, english string
-	}{
-		{1, "全部", "all"}, {0.9, "九成以上", "nearly all"}, {0.55, "大半", "most"}, {0.45, "一半", "half"}, {0.37, "四成", "two fifths"}, {0.29, "三分之一", "a third"}, {0.225, "四分之一", "a quarter"},
-	} {
-		if float64(of) >= part.from*float64(all) {
-			return w.say(part.chinese, part.english)
-		}
-	}
-	return w.say("五分之一", "a fifth")
-}
-
 func (w words) count(n uint64, chinese, english string) string {
 	if n == 1 {
 		return w.say(chinese, "%d "+english, n)
@@ -191,18 +192,40 @@ func (w words) count(n uint64, chinese, english string) string {
 	return w.say(chinese, "%d "+english+"s", n)
 }
 
-// Units of a goal.
-func (w words) amount(g *Goal, n uint64) string {
-	switch g.Of {
-	case "orders":
+// amount returns a number of what a goal counts, with its unit.
+func (w words) amount(of string, n uint64) string {
+	switch of {
+	case ofOrders:
 		return w.count(n, "%d 单", "order")
-	case "members":
+	case ofMembers:
 		return w.count(n, "%d 人", "member")
 	}
 	return w.count(n, "%d 次", "click")
 }
 
+// goal says how far the campaign is. Where the other figures are a part of it, it says that these are not.
 func (w words) goal(r *Results) string {
+	isPart := r.Scope.IsFiltered() || r.FirstDay != "" && r.From != r.FirstDay || r.To < r.lastDay()
+	if r.Goal == nil || r.Starts != "" || !isPart {
+		return w.progress(r)
+	}
+	return w.say("整个活动：%s", "The whole campaign: %s", w.progress(r))
+}
+
+// lastDay returns the last day that the whole campaign has had so far.
+func (r *Results) lastDay() string {
+	zone, err := time.LoadLocation(r.TimeZone)
+	if err != nil {
+		return r.To
+	}
+	today := r.AsOf.In(zone).Format(time.DateOnly)
+	if r.Ends != "" {
+		return min(today, r.Ends)
+	}
+	return today
+}
+
+func (w words) progress(r *Results) string {
 	g := r.Goal
 	switch {
 	case r.Starts != "":
@@ -210,17 +233,17 @@ func (w words) goal(r *Results) string {
 	case g == nil:
 		return ""
 	case g.Reached == g.Target:
-		return w.say("目标 %s已经达成。", "The goal of %s has been reached.", w.amount(g, g.Target))
+		return w.say("目标 %s已经达成。", "The goal of %s has been reached.", w.amount(g.Of, g.Target))
 	case g.Reached > g.Target:
-		return w.say("目标 %s已经达成，一共 %s。", "The goal of %s has been reached: %s in total.", w.amount(g, g.Target), w.amount(g, g.Reached))
+		return w.say("目标 %s已经达成，一共 %s。", "The goal of %s has been reached: %s in total.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached))
 	case g.Over:
-		return w.say("目标 %[1]s，最后做到 %[2]s。", "The goal was %[1]s; we got %[3]d.", w.amount(g, g.Target), w.amount(g, g.Reached), g.Reached)
+		return w.say("目标 %[1]s，最后做到 %[2]s。", "The goal was %[1]s; we got %[3]d.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached), g.Reached)
 	case g.Reached == 0:
-		return w.say("目标 %s，现在还是 0。", "The goal is %s; there are none yet.", w.amount(g, g.Target))
+		return w.say("目标 %s，现在还是 0。", "The goal is %s; there are none yet.", w.amount(g.Of, g.Target))
 	}
-	so := w.say("目标 %[1]s，已经做到 %[2]s。", "So far, we have %[3]d of the %[1]s we want.", w.amount(g, g.Target), w.amount(g, g.Reached), g.Reached)
+	so := w.say("目标 %[1]s，已经做到 %[2]s。", "So far, we have %[3]d of the %[1]s we want.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached), g.Reached)
 	if g.Of == "orders" && g.Reached == r.Now.Orders || g.Of == "clicks" && g.Reached == r.Now.People { // said before
-		so = w.say("离目标 %[1]s还差 %[2]s。", "Our goal is %[1]s: %[3]d to go.", w.amount(g, g.Target), w.amount(g, g.Target-g.Reached), g.Target-g.Reached)
+		so = w.say("离目标 %[1]s还差 %[2]s。", "Our goal is %[1]s: %[3]d to go.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Target-g.Reached), g.Target-g.Reached)
 	}
 	switch {
 	case g.Expected == 0: // it is too early to say
@@ -231,12 +254,12 @@ func (w words) goal(r *Results) string {
 		return so + w.say("照现在的速度，一年也做不到。", " At this pace, reaching it will take more than a year.")
 	}
 	missing := g.Target - min(g.Expected, g.Target)
-	return so + w.say("照现在的速度，结束时还差 %[1]s。", " At this pace, we will be %[2]d short at the end.", w.amount(g, missing), missing)
+	return so + w.say("照现在的速度，结束时还差 %[1]s。", " At this pace, we will be %[2]d short at the end.", w.amount(g.Of, missing), missing)
 }
 
 // Say returns what is to be done, without figures.
 func (r *Results) Say(chinese bool) string {
-	w := words{message.NewPrinter(language.English), chinese}
+	w := newWords(chinese)
 	lines := make([]string, len(r.Steps))
 	for i, s := range r.Steps {
 		lines[i] = w.step(s)
@@ -254,12 +277,23 @@ func (w words) step(s Step) string {
 	switch s.Kind {
 	case "dead":
 		return w.say("记得换一下“%s”的网址，已经打不开了。", "Please give “%s” a new destination: its page is gone.", s.Title)
+	case "full":
+		return w.say("“%s”满了，扫码的人进不了群，快建个新群。", "“%s” is full and turns people away: it needs a new group.", s.Group)
+	case "codeless":
+		return w.say("“%s”没有能用的群二维码，请上传一个。", "“%s” has no code that works: please upload one.", s.Group)
+	case "expiring":
+		return w.say("“%s”的群二维码该换了。", "“%s” needs a new code soon.", s.Group)
+	case "untracked":
+		return w.say(
+			"有 %s还没开启订单统计，带来的订单算不进来。", "Order tracking is off for %s, so orders may be missing.",
+			w.count(uint64(s.Links), "%d 条短链", "link"),
+		)
 	case "refused":
-		return w.say("有 %d 次访问被拒绝了，看看规则和短链的访问限制对不对。", "%d visits were refused. Please check the rules, and which apps the links allow.", s.Visits)
+		return w.say("有 %d 次访问被拒绝了，看看规则和短链的访问限制对不对。", "%d clicks were refused. Please check the rules, and which apps the links allow.", s.Visits)
 	case "silent":
 		return w.say(
 			"%[2]s之后就没有来自 %[1]s 的访问了，可能域名被它拦截，先去看看。",
-			"There have been no visits from %[1]s since %[2]s: it may be blocking the domain. Please check.",
+			"There have been no clicks from %[1]s since %[2]s: it may be blocking the domain. Please check.",
 			map[bool]string{true: s.Chinese, false: s.English}[w.chinese],
 			w.day(s.Since),
 		)

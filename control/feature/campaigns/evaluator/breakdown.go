@@ -43,6 +43,8 @@ func (e *evaluation) breakDown(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	e.names = names
+	e.valueEarnings = sold
 	for _, by := range dimensions {
 		top, err := e.topValues(ctx, by, names)
 		if err != nil {

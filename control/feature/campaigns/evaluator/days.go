@@ -10,6 +10,7 @@ import (
 	"suodi/control/feature/campaigns/campaign"
 	"suodi/control/feature/stats/question"
 	"suodi/control/feature/stats/report"
+	"suodi/control/protocol/clicks"
 	"suodi/control/state"
 )
 
@@ -50,7 +51,64 @@ func (e *evaluation) countDays(ctx context.Context) (err error) {
 	}
 	e.results.Now = campaign.Count(e.results.Days)
 	e.results.Before = campaign.Count(e.comparedDays())
+	return e.compareUpToHour(ctx)
+}
+
+// compareUpToHour ends the comparison at the present hour, if the period ends today: a morning is less than a day.
+func (e *evaluation) compareUpToHour(ctx context.Context) error {
+	days := e.comparedDays()
+	if e.asked.To != e.asked.Today() || len(days) < len(e.results.Days) {
+		return nil
+	}
+	if e.before.Large { // Only whole days are known of so many links.
+		if len(days) == 1 {
+			e.results.DaysBefore = []campaign.Day{}
+			e.results.Before = campaign.Sum{}
+		}
+		return nil
+	}
+	e.results.UpToHour = true
+	if e.results.Compared == "" { // The days before end at this hour by themselves.
+		e.dropVisitorsOfOneDay()
+		return nil
+	}
+	lastDay := e.before.Question
+	lastDay.From += clicks.Day(len(days) - 1)
+	lastDay.To = lastDay.From
+	hours, err := lastDay.Series(ctx, e.reader, report.ByHour, e.before.Zone)
+	if err != nil {
+		return ignoreTooLarge(err)
+	}
+	sum := &e.results.Before
+	for _, hour := range hours {
+		if !hour.At.Before(e.comparedUntil()) {
+			sum.People -= min(sum.People, hour.People)
+			sum.Bots -= min(sum.Bots, hour.Bots)
+		}
+	}
+	e.dropVisitorsOfOneDay()
 	return nil
+}
+
+// dropVisitorsOfOneDay leaves out the visitors of a single compared day, which are known only for all of it.
+func (e *evaluation) dropVisitorsOfOneDay() {
+	if len(e.results.Days) == 1 {
+		e.results.Before.Visitors = 0
+	}
+}
+
+// comparedUntil returns the end of the present hour on the last compared day.
+func (e *evaluation) comparedUntil() time.Time {
+	_, hour := clicks.DayOf(e.asked.At.In(e.asked.Zone))
+	lastDay := e.before.From + clicks.Day(len(e.results.Days)-1)
+	return lastDay.Begin(e.before.Zone).Add(time.Duration(hour+1) * time.Hour)
+}
+
+func ignoreTooLarge(err error) error {
+	if errors.Is(err, report.ErrTooLarge) {
+		return nil
+	}
+	return err
 }
 
 // comparedDays returns as many days of the comparison as the results have themselves.
@@ -67,10 +125,11 @@ func (e *evaluation) daysOf(ctx context.Context, q *question.Question) ([]campai
 	days := make([]campaign.Day, len(points))
 	for i, point := range points {
 		days[i] = campaign.Day{
-			Day:      point.At.Format(time.DateOnly),
-			People:   point.People,
-			Visitors: point.Visitors,
-			Bots:     point.Bots,
+			Day:       point.At.Format(time.DateOnly),
+			People:    point.People,
+			Visitors:  point.Visitors,
+			Estimated: point.Estimated,
+			Bots:      point.Bots,
 		}
 	}
 	return days, nil
@@ -82,10 +141,7 @@ func (e *evaluation) countHours(ctx context.Context) error {
 	if err == nil {
 		err = e.countHoursOf(ctx, e.before, e.results.HoursThen)
 	}
-	if errors.Is(err, report.ErrTooLarge) {
-		return nil
-	}
-	return err
+	return ignoreTooLarge(err)
 }
 
 func (e *evaluation) countHoursOf(ctx context.Context, q *question.Question, hours []uint64) error {

@@ -32,6 +32,15 @@ func (e *earnings) add(sum *statepb.SaleSum) {
 	}
 }
 
+// merge adds other earnings.
+func (e *earnings) merge(other *earnings) {
+	e.add(&statepb.SaleSum{
+		Orders: int64(other.orders), Unconfirmed: int64(other.unconfirmed), ByBots: int64(other.byBots),
+		Delays: other.delays,
+	})
+	addMoney(e.money, other.money)
+}
+
 // addEarnings adds a sum to the earnings with a key.
 func addEarnings[Key comparable](all map[Key]*earnings, key Key, sum *statepb.SaleSum) {
 	if all[key] == nil {

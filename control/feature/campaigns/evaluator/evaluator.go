@@ -61,6 +61,9 @@ type evaluation struct {
 
 	places        map[link.Key]*place
 	routeEarnings map[link.Key]map[string]*earnings // by link and route
+	valueEarnings map[state.SoldBy]*earnings        // by the properties of clicks; nil: there are too many orders
+	names         *valueNames
+	posters       posterList
 }
 
 func (e *Evaluator) begin(r raftstore.Reader, request Request) *evaluation {
@@ -78,6 +81,7 @@ func (e *Evaluator) begin(r raftstore.Reader, request Request) *evaluation {
 			TimeZone:   asked.Zone.String(),
 			Imported:   asked.Imported,
 			Breakdowns: []campaign.Breakdown{},
+			Posters:    []campaign.Poster{},
 			Steps:      []campaign.Step{},
 			Trials:     []campaign.Comparison{},
 			Hours:      make([]uint64, hoursPerDay),
@@ -98,9 +102,13 @@ func (e *Evaluator) Evaluate(ctx context.Context, r raftstore.Reader, request Re
 		work.countDays,
 		work.listLinks,
 		work.addOrders,
+		work.countRefunds,
 		work.findDeadLinks,
 		work.judgeGoal,
 		work.breakDown,
+		work.breakDownByUTM,
+		work.listPosters,
+		work.describeScope,
 		work.countHours,
 		work.judgeTrials,
 		work.listSteps,
@@ -113,6 +121,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, r raftstore.Reader, request Re
 	work.results.Links = work.sortedPlaces()
 	work.addSparklines()
 	work.setTitle()
+	work.results.Notes = work.results.Limits(request.Chinese)
 	return work.results, nil
 }
 
@@ -138,14 +147,22 @@ func (e *evaluation) loadCampaign(context.Context) (err error) {
 // setTitle names what the results are about.
 func (e *evaluation) setTitle() {
 	filter := e.request.Filter
-	isOneLink := filter.Slug != "" || len(filter.Links) == 1
 	switch {
 	case e.saved != nil:
 		e.results.Name = filter.Saved
 		e.results.Title = cmp.Or(e.saved.GetTitle(), filter.Saved)
-	case isOneLink && len(e.results.Links) > 0:
+	case e.isAboutOneLink() && len(e.results.Links) > 0:
 		e.results.Title = e.results.Links[0].Title
 	default:
-		e.results.Title = cmp.Or(filter.Slug, filter.Tag, filter.Space, filter.Domain)
+		e.results.Title = e.placeTitle()
 	}
+}
+
+// placeTitle names the slug, tag, space or domain that was asked about, if any.
+func (e *evaluation) placeTitle() string {
+	filter := e.request.Filter
+	if filter.Space != "" {
+		return cmp.Or(e.results.Scope.Space, filter.Space)
+	}
+	return cmp.Or(filter.Slug, filter.Tag, filter.Domain)
 }

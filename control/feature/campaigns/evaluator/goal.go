@@ -26,6 +26,7 @@ func (e *evaluation) judgeGoal(ctx context.Context) error {
 	zone := e.asked.Zone
 	today := e.asked.Today()
 	start, _ := question.ParseDay("start", e.saved.GetStart(), zone) // Without a start, day 0 says that it has begun.
+	e.results.FirstDay = question.FirstDay(e.saved, zone)
 	e.results.Ends = e.saved.GetEnd()
 	if today < start {
 		e.results.Starts = start.String()

@@ -23,7 +23,7 @@ type valueNames struct {
 // of returns the name of a value, or nothing if the value is readable as it is.
 func (n *valueNames) of(by clicks.Dimension, value string) string {
 	switch by {
-	case clicks.Source:
+	case clicks.Source, clicks.Group:
 		return n.groups[value]
 	case clicks.Route:
 		return n.routes[value]

@@ -3,6 +3,7 @@ package evaluator
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -28,10 +29,7 @@ func (e *evaluation) addOrders(ctx context.Context) error {
 	}
 	var total, totalBefore earnings
 	var comparison errgroup.Group
-	comparison.Go(func() error {
-		add := func(_ link.Key, sum *statepb.SaleSum) { totalBefore.add(sum) }
-		return e.countOrders(ctx, e.before, e.comparedDays(), add)
-	})
+	comparison.Go(func() error { return e.countOrdersBefore(ctx, &totalBefore) })
 	byLink := map[link.Key]*earnings{}
 	err := e.countOrders(ctx, e.asked, e.results.Days, func(key link.Key, sum *statepb.SaleSum) {
 		total.add(sum)
@@ -51,6 +49,25 @@ func (e *evaluation) addOrders(ctx context.Context) error {
 	totalBefore.enter(&e.results.Before)
 	e.results.Minutes = total.medianMinutes()
 	return e.creditPlaces(ctx, byLink)
+}
+
+// countOrdersBefore adds the orders of the compared days to these days and to a total.
+func (e *evaluation) countOrdersBefore(ctx context.Context, total *earnings) error {
+	days := e.comparedDays()
+	add := func(_ link.Key, sum *statepb.SaleSum) { total.add(sum) }
+	if !e.results.UpToHour {
+		return e.countOrders(ctx, e.before, days, add)
+	}
+	err := e.addOrdersUntil(e.comparedUntil(), days, total)
+	if errors.Is(err, state.ErrTooManySales) { // No comparison is better than a wrong one.
+		*total = earnings{}
+		days[len(days)-1].Orders = 0
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return e.countOrders(ctx, e.before, days[:len(days)-1], add)
 }
 
 // preloadSellingLinks reads the links with orders on the first day at once: most links that sell do so on all days.

@@ -18,11 +18,15 @@ import (
 
 // The kinds of steps, as campaign.Step lists them.
 const (
-	stepDead    = "dead"
-	stepRefused = "refused"
-	stepSilent  = "silent"
-	stepUnseen  = "unseen"
-	stepWinner  = "winner"
+	stepDead      = "dead"
+	stepFull      = "full"
+	stepCodeless  = "codeless"
+	stepUntracked = "untracked"
+	stepExpiring  = "expiring"
+	stepRefused   = "refused"
+	stepSilent    = "silent"
+	stepUnseen    = "unseen"
+	stepWinner    = "winner"
 )
 
 const (
@@ -54,7 +58,9 @@ func (p *place) step(kind string) campaign.Step {
 // listSteps adds to the dead links what else there is to do, and keeps the most urgent steps.
 func (e *evaluation) listSteps(ctx context.Context) error {
 	steps := e.results.Steps
-	finders := []func(context.Context) ([]campaign.Step, error){e.silentSteps, e.refusedSteps, e.unseenSteps}
+	finders := []func(context.Context) ([]campaign.Step, error){
+		e.groupSteps, e.untrackedSteps, e.silentSteps, e.refusedSteps, e.unseenSteps, e.unscannedSteps,
+	}
 	for _, find := range finders {
 		found, err := find(ctx)
 		if err != nil {
@@ -63,15 +69,39 @@ func (e *evaluation) listSteps(ctx context.Context) error {
 		steps = append(steps, found...)
 	}
 	steps = append(steps, e.winnerSteps()...)
-	byUrgency := []string{stepDead, stepRefused, stepSilent, stepUnseen, stepWinner}
-	slices.SortFunc(steps, func(a, b campaign.Step) int {
+	byUrgency := []string{
+		stepDead, stepFull, stepUntracked, stepCodeless, stepRefused, stepSilent, stepExpiring, stepUnseen, stepWinner,
+	}
+	slices.SortStableFunc(steps, func(a, b campaign.Step) int {
 		return cmp.Or(
 			cmp.Compare(slices.Index(byUrgency, a.Kind), slices.Index(byUrgency, b.Kind)),
-			strings.Compare(a.Domain+a.Slug+a.Platform, b.Domain+b.Slug+b.Platform),
+			strings.Compare(a.Domain+a.Slug+a.Platform+a.Branch, b.Domain+b.Slug+b.Platform+b.Branch),
 		)
 	})
 	e.results.Steps = steps[:min(len(steps), maxSteps)]
 	return nil
+}
+
+// hasEnded reports whether the results are those of a campaign that is over.
+func (e *evaluation) hasEnded() bool {
+	return e.results.Ends != "" && e.results.Ends < e.asked.Today().String()
+}
+
+// untrackedSteps says so if the goal counts orders that some links cannot get.
+func (e *evaluation) untrackedSteps(context.Context) ([]campaign.Step, error) {
+	if e.saved == nil || e.saved.GetGoal() != goalOrders || e.hasEnded() {
+		return nil, nil
+	}
+	step := campaign.Step{Kind: stepUntracked}
+	for _, p := range e.places {
+		if p.LacksClickID && p.State != stateEnded {
+			step.Links++
+		}
+	}
+	if step.Links == 0 {
+		return nil, nil
+	}
+	return []campaign.Step{step}, nil
 }
 
 // silentSteps finds the apps that have stopped sending visitors to the domains of the links.
@@ -171,8 +201,7 @@ func refusesMoreLikely(one, other *place) bool {
 
 // unseenSteps finds the live links through which nobody has come, and the posters through which nobody comes any more.
 func (e *evaluation) unseenSteps(context.Context) ([]campaign.Step, error) {
-	hasEnded := e.results.Ends != "" && e.results.Ends < e.asked.Today().String()
-	if hasEnded || e.asked.Filter.Selects() || e.results.Now.People == 0 {
+	if e.hasEnded() || e.asked.Filter.Selects() || e.results.Now.People == 0 {
 		return nil, nil
 	}
 	medians := e.medianPeopleByKind()

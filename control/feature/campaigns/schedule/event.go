@@ -13,7 +13,7 @@ type Text struct{ Title, English, Chinese string }
 
 // Operation returns the operation that adds the announcement's event. Its error may be a question.UnindexedError.
 func (a *Announcement) Operation(r raftstore.Reader, index *search.Index, text Text) (*statepb.Operation, error) {
-	tags, err := a.tags(r, index)
+	tags, err := a.Tags(r, index)
 	if err != nil {
 		return nil, err
 	}
@@ -29,12 +29,19 @@ func (a *Announcement) Operation(r raftstore.Reader, index *search.Index, text T
 			Chinese: text.Chinese,
 		},
 	}
+	version, err := state.ClusterVersion(r)
+	if err != nil {
+		return nil, err
+	}
+	if a.Event == state.EventReport && version >= state.RecipientsVersion {
+		announce.Campaign = a.Campaign.GetName()
+	}
 	return &statepb.Operation{Operation: &statepb.Operation_Announce{Announce: announce}}, nil
 }
 
-// tags returns the tags whose webhooks get the announcement. Anybody can choose any tag for a campaign, so it counts
+// Tags returns the tags whose webhooks get the announcement. Anybody can choose any tag for a campaign, so it counts
 // only if the campaign's place has all the links that these webhooks are about.
-func (a *Announcement) tags(r raftstore.Reader, index *search.Index) ([]string, error) {
+func (a *Announcement) Tags(r raftstore.Reader, index *search.Index) ([]string, error) {
 	if a.Campaign == nil || a.Campaign.GetTag() == "" {
 		return nil, nil
 	}

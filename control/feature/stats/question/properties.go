@@ -34,8 +34,8 @@ type Properties struct {
 // Without stands for clicks that lack a property.
 const Without = "-"
 
-// byDimension returns the wanted values of those properties that are dimensions of a click.
-func (p *Properties) byDimension() map[clicks.Dimension][]string {
+// ByDimension returns the wanted values of those properties that are dimensions of a click.
+func (p *Properties) ByDimension() map[clicks.Dimension][]string {
 	return map[clicks.Dimension][]string{
 		clicks.Campaign: p.Campaign,
 		clicks.Platform: p.Platform,
@@ -57,7 +57,7 @@ func (p *Properties) byDimension() map[clicks.Dimension][]string {
 // parse returns the filter for the properties, or nil if none is given.
 func (p *Properties) parse() (*report.Filter, error) {
 	filter := &report.Filter{Filter: details.Filter{}}
-	for dimension, values := range p.byDimension() {
+	for dimension, values := range p.ByDimension() {
 		for _, value := range values {
 			switch value {
 			case "": // Forms send the fields that were left empty.

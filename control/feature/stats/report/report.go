@@ -217,14 +217,16 @@ type Total struct {
 	Visitors uint64
 	// Days is how many days had visitors: if it is 1, Visitors are unique.
 	Days int
-	// Unseen says that the number of visitors is unknown.
-	Unseen bool
+	// Unseen says that the number of visitors is unknown, and Estimated that it is not exact.
+	Unseen, Estimated bool
 }
 
 func (t *Total) add(d *day) {
 	t.Add(d.count)
 	t.Unseen = t.Unseen || d.unseen
-	if n := d.visitors.Count(); n > 0 {
+	// An estimate can be too high, and the clicks of a day may be those of only some of its hours.
+	if n := min(d.visitors.Count(), d.count.People); n > 0 {
+		t.Estimated = t.Estimated || d.visitors.IsEstimate()
 		t.Visitors += n
 		t.Days++
 	}

@@ -300,7 +300,7 @@ func (c *courier) take(ctx context.Context, r result) {
 			try.Delivery.Error = shorten(r.err.Error())
 			e.failures++
 			e.next = now.Add(c.pause(e.failures))
-			e.passed = refused == thisText && !c.outbox.InOrder
+			e.passed = (refused == thisText || refused == thisAddress) && !c.outbox.InOrder
 		}
 		if try.Done {
 			c.remove(e)

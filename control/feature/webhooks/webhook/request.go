@@ -26,9 +26,10 @@ type refusal struct {
 type refusalKind int
 
 const (
-	notRefused refusalKind = iota
-	thisText               // another text may be accepted
-	forGood                // this text never will be
+	notRefused  refusalKind = iota
+	thisText                // another text may be accepted
+	forGood                 // this text never will be
+	thisAddress             // mail to other addresses may be accepted, however many fail
 )
 
 func (r *refusal) Error() string { return r.why }
@@ -104,12 +105,7 @@ func (d *Dispatcher) try(ctx context.Context, w *statepb.Webhook, waiting []*eve
 		events = append(events, d.withSlotLinks(ctx, e.Event))
 	}
 	if w.GetFormat() == Mail {
-		if d.config.Mail == nil {
-			return 0, errors.New("this node is not configured to send mail")
-		}
-		text := strings.TrimPrefix(messageOf(Mail, events[0], d.config.Now()), word+" · ")
-		subject, _, _ := strings.Cut(text, "\n")
-		return 0, d.config.Mail(ctx, strings.TrimPrefix(w.GetUrl(), "mailto:"), subject, text+"\n")
+		return 0, d.mail(ctx, w, events[0])
 	}
 	r, err := newRequest(ctx, w, events, d.config.Now())
 	if err != nil {
@@ -135,6 +131,22 @@ func (d *Dispatcher) try(ctx context.Context, w *statepb.Webhook, waiting []*eve
 		return response.StatusCode, fmt.Errorf("its response was cut off: %w", err)
 	}
 	return response.StatusCode, nil
+}
+
+// mail sends an event to the webhook's address, or to its own.
+func (d *Dispatcher) mail(ctx context.Context, w *statepb.Webhook, e *statepb.Event) error {
+	if d.config.Mail == nil {
+		return errors.New("this node is not configured to send mail")
+	}
+	text := strings.TrimPrefix(messageOf(Mail, e, d.config.Now()), word+" · ")
+	subject, _, _ := strings.Cut(text, "\n")
+	if e.GetMailTo() == "" {
+		return d.config.Mail(ctx, strings.TrimPrefix(w.GetUrl(), "mailto:"), subject, text+"\n")
+	}
+	if err := d.config.Mail(ctx, e.GetMailTo(), subject, text+"\n"); err != nil {
+		return &refusal{err.Error(), thisAddress}
+	}
+	return nil
 }
 
 // withSlotLinks returns an event with new links for its groups. The links are secrets, so stored

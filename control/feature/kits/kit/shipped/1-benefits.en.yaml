@@ -61,4 +61,4 @@ links:
           url: "{{site}}"
           text: "What did you get this week, and would you buy it again? Photos welcome, honest opinions even more so.\nStill looking? Start here: {link}"
 campaigns:
-  - {name: friends, title: "Friends of {{shop}}", links: ["{{link:friends}}", "{{link:this-week}}"], goal: clicks, target: 500}
+  - {name: friends, title: "Friends of {{shop}}", links: ["{{link:friends}}", "{{link:this-week}}"]}

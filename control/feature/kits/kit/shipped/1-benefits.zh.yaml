@@ -61,4 +61,4 @@ links:
           url: "{{site}}"
           text: "周日晒单时间！这周买了什么，好不好用，拍张图说两句。夸的我收下，吐槽的我去改。\n还没想好买什么的，先看看这里：{link}"
 campaigns:
-  - {name: fuli, title: "{{shop}}福利群", links: ["{{link:fuli}}", "{{link:zhou}}"], goal: clicks, target: 500}
+  - {name: fuli, title: "{{shop}}福利群", links: ["{{link:fuli}}", "{{link:zhou}}"]}

@@ -54,4 +54,4 @@ links:
           url: "{{site}}"
           text: "Out and about today? The kettle is on, come and sit down for a minute. Here's what's fresh: {link}"
 campaigns:
-  - {name: branches, title: "Branches of {{brand}}", links: ["{{link:branches}}", "{{link:in-store}}"], goal: clicks, target: 1000}
+  - {name: branches, title: "Branches of {{brand}}", links: ["{{link:branches}}", "{{link:in-store}}"]}

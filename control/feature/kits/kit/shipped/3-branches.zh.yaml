@@ -54,4 +54,4 @@ links:
           url: "{{site}}"
           text: "周末出门转转？店里泡好了茶，坐下歇会儿，不买也欢迎。今天有什么，先看这里：{link}"
 campaigns:
-  - {name: mendian, title: "{{brand}}门店群", links: ["{{link:mendian}}", "{{link:benzhou}}"], goal: clicks, target: 1000}
+  - {name: mendian, title: "{{brand}}门店群", links: ["{{link:mendian}}", "{{link:benzhou}}"]}
