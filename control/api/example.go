@@ -88,11 +88,7 @@ func withExample(example Example, next http.Handler) http.Handler {
 		cookie, err := r.Cookie(exampleCookie)
 		if err == nil && isForExample(r.URL.Path) {
 			if handler := example.Handler(cookie.Value); handler != nil {
-				r = r.Clone(r.Context())
-				r.Header.Del("Cookie")
-				r.Header.Set("Authorization", "Bearer "+cookie.Value)
-				w.Header().Set(exampleHeader, "yes")
-				handler.ServeHTTP(w, r)
+				serveExample(w, r, handler, cookie.Value)
 				return
 			}
 			ended := showExample("").SetCookie
@@ -104,4 +100,17 @@ func withExample(example Example, next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// serveExample lets the example answer a request with its token. Invitations are refused: nobody else can reach it.
+func serveExample(w http.ResponseWriter, r *http.Request, example http.Handler, token string) {
+	w.Header().Set(exampleHeader, "yes")
+	if r.Method == http.MethodPost && r.URL.Path == "/v1/invitations" {
+		writeProblem(w, r, http.StatusConflict, "nobody else can join the example; end it to invite colleagues")
+		return
+	}
+	r = r.Clone(r.Context())
+	r.Header.Del("Cookie")
+	r.Header.Set("Authorization", "Bearer "+token)
+	example.ServeHTTP(w, r)
 }

@@ -23,19 +23,27 @@ const partner = "li"
 // partners are a partner's name and the shop's currency, by language.
 var partners = map[string][2]string{"en": {"Li’s Pottery", "EUR"}, "zh": {"李姐陶艺", "CNY"}}
 
+func (s Shop) addPartner(ctx context.Context, language string) error {
+	body, err := json.Marshal(map[string]any{"title": partners[language][0]})
+	if err != nil {
+		return err
+	}
+	return s.ask(ctx, http.MethodPut, "/v1/partners/"+partner, body)
+}
+
+func partnersLink(language string) Link {
+	return Link{
+		Slug: partner, Title: partners[language][0], URL: "https://shop.example.com/",
+		Tags: []string{"partner:" + partner}, ClickParameter: "sclid", daily: 20, sources: []string{""},
+	}
+}
+
 // sell reports the orders of sixty customers, some visits by links of their own, and what a partner has sold.
 func (s Shop) sell(ctx context.Context, language string, links []Link) error {
 	send, stop := s.Edge(ctx)
 	defer stop()
-	title, currency, now := partners[language][0], partners[language][1], time.Now()
-	p, err := json.Marshal(map[string]any{"title": title})
-	l, wrong := json.Marshal(map[string]any{"slug": partner, "title": title, "url": "https://shop.example.com/", "tags": []string{"partner:" + partner}, "click_parameter": "sclid"})
-	if err = errors.Join(err, wrong); err == nil {
-		err = errors.Join(s.ask(ctx, http.MethodPut, "/v1/partners/"+partner, p), s.post(ctx, "/v1/links", l))
-	}
-	if err != nil {
-		return err
-	}
+	currency, now := partners[language][1], time.Now()
+	var err error
 	var table bytes.Buffer
 	table.WriteString("order,customer,value,currency,at\n")
 	report := func(order, customer string, value int, at time.Time) {

@@ -1,4 +1,4 @@
-// Package example is a tea shop: links, groups, a week, customers, a partner and the visits of sixty days, to look at
+// Package example is a tea shop: links, campaigns, groups, a week, customers, a partner and the visits of sixty days, to look at
 // before one has any of one's own, and for pictures of the console. It fills a new node through its API and its feed, as
 // people and edges do, and must not know how either stores what it gets.
 package example
@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
@@ -19,10 +18,14 @@ import (
 
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed"
+	"suodi/control/protocol/link"
 )
 
 // Domain is the domain of the shop's links.
 const Domain = "cha.example"
+
+// liveSlug is the slug of the live code.
+const liveSlug = "fuli"
 
 // mostDaily is more than the clicks of all links on a day.
 const mostDaily = 100_000
@@ -35,8 +38,14 @@ type Link struct {
 	Guard []string `json:"guard,omitempty"`
 	Tags  []string `json:"tags,omitempty"`
 
-	daily  int // clicks a day
-	weekly int // factor for one day of the week; 0: all days are alike
+	ClickParameter string         `json:"click_parameter,omitempty"`
+	UTM            link.UTM       `json:"utm,omitzero"`
+	Live           map[string]any `json:"live,omitempty"`
+	Week           map[string]any `json:"week,omitempty"`
+
+	daily   int      // clicks a day
+	weekly  int      // factor for one day of the week; 0: all days are alike
+	sources []string // of its clicks, the most frequent first; none: mostly unknown
 }
 
 // Links returns the shop's links in a language, en or zh, the most clicked last.
@@ -61,42 +70,79 @@ func (s Shop) now() time.Time {
 
 // Open fills a new node whose first domain is Domain.
 func (s Shop) Open(ctx context.Context, language string) error {
-	all := Links(language)
+	settings := fmt.Appendf(nil, `{"time_zone":%q,"page_name":%q}`, s.Zone, groups[language].shop)
+	if err := s.ask(ctx, http.MethodPatch, "/v1/domains/"+Domain, settings); err != nil {
+		return err
+	}
+	links := tracked(Links(language), campaigns[language].tag)
+	// All links are imported with a date in the past: clicks from before a link was made do not count as its own.
+	all := slices.Concat(links, []Link{s.liveCode(language), s.week(language), partnersLink(language)})
+	if err := s.addPartner(ctx, language); err != nil {
+		return err
+	}
 	if err := s.Import(ctx, Domain, all); err != nil {
 		return err
 	}
-	texts, now := groups[language], s.now()
-	if err := s.ask(ctx, http.MethodPatch, "/v1/domains/"+Domain, fmt.Appendf(nil, `{"time_zone":%q,"page_name":%q}`, s.Zone, texts.shop)); err != nil {
+	if err := s.sell(ctx, language, links); err != nil {
 		return err
 	}
-	soon := func(days float64) string {
-		return now.Add(time.Duration(days * 24 * float64(time.Hour))).UTC().Format(time.RFC3339)
+	if err := s.addCampaigns(ctx, language, links); err != nil {
+		return err
 	}
-	slots := []map[string]any{}
+	return s.Visit(ctx, Domain, all)
+}
+
+// tracked gives the links with a tag what a campaign's links have: order tracking, and UTM parameters.
+func tracked(links []Link, tag string) []Link {
+	channels := []link.UTM{
+		{Source: "newsletter", Medium: "email"}, {Source: "weibo", Medium: "social"}, {Source: "wechat", Medium: "social"},
+	}
+	count := 0
+	for i := range links {
+		if slices.Contains(links[i].Tags, tag) {
+			links[i].ClickParameter = "sclid"
+			links[i].UTM = channels[count%len(channels)]
+			count++
+		}
+	}
+	return links
+}
+
+// liveCode returns a live code with a group for each branch, the first of which needs a new code today.
+func (s Shop) liveCode(language string) Link {
+	texts, now := groups[language], s.now().UTC()
+	code := Link{Slug: liveSlug, Title: texts.title, URL: "https://shop.example.com/", daily: 14}
+	var slots []map[string]any
 	for i, name := range texts.names {
-		slots = append(slots, map[string]any{"name": name, "topic": texts.branches[i], "size": 200, "url": fmt.Sprintf("https://weixin.qq.com/g/AwYAAExample%d", i), "ends": soon(float64(2*i) + 0.6)})
+		slots = append(slots, map[string]any{
+			"name": name, "topic": texts.branches[i], "size": 200, "members": 164 - 37*i,
+			"url":   fmt.Sprintf("https://weixin.qq.com/g/AwYAAExample%d", i),
+			"since": now.AddDate(0, 0, -90).Format(time.RFC3339),
+			"ends":  now.Add(time.Duration(48*i+15) * time.Hour).Format(time.RFC3339),
+		})
+		code.sources = append(code.sources, "qr:"+texts.branches[i])
 	}
-	day := strings.ToLower(now.Weekday().String()[:3])
-	next := strings.ToLower(now.AddDate(0, 0, 2).Weekday().String()[:3])
-	for path, body := range map[string]any{
-		"/v1/live-codes": map[string]any{"slug": "fuli", "title": texts.title, "slots": slots, "fallback": map[string]any{"url": "https://shop.example.com/"}},
-		"/v1/links": map[string]any{"slug": "week", "title": texts.week, "url": "https://shop.example.com/", "week": map[string]any{"entries": []map[string]any{
-			{"days": []string{day}, "hours": "20:00-22:00", "title": texts.live[0], "text": texts.live[1], "url": "https://live.example.com/room/2716"},
-			{"days": []string{next}, "title": texts.sale[0], "text": texts.sale[1], "url": "https://shop.example.com/friday"},
-		}}},
-	} {
-		text, err := json.Marshal(body)
-		if err == nil {
-			err = s.post(ctx, path, text)
-		}
-		if err != nil {
-			return err
-		}
+	code.Live = map[string]any{"slots": slots}
+	return code
+}
+
+// week returns a link with something to post today, and in two days.
+func (s Shop) week(language string) Link {
+	texts := groups[language]
+	weekday := func(ahead int) []string {
+		return []string{strings.ToLower(s.now().AddDate(0, 0, ahead).Weekday().String()[:3])}
 	}
-	if err := s.sell(ctx, language, all); err != nil {
-		return err
+	entries := []map[string]any{
+		{
+			"days": weekday(0), "hours": "20:00-22:00", "title": texts.live[0], "text": texts.live[1],
+			"url": "https://live.example.com/room/2716",
+		},
+		{"days": weekday(2), "title": texts.sale[0], "text": texts.sale[1], "url": "https://shop.example.com/friday"},
 	}
-	return s.Visit(ctx, Domain, append(all, Link{Slug: partner, daily: 90}))
+	return Link{
+		Slug: "week", Title: texts.week, URL: "https://shop.example.com/", Week: map[string]any{"entries": entries},
+		daily: 40, sources: []string{liveSlug + ".1", liveSlug + ".2", liveSlug + ".3"},
+	}
 }
 
 // groups are the texts of groups and the week, by language.
@@ -197,15 +243,15 @@ func (s Shop) Visit(ctx context.Context, domain string, links []Link) error {
 	send, stop := s.Edge(ctx)
 	defer stop()
 	today, hour := clicks.DayOf(s.now())
-	random := rand.New(rand.NewPCG(7, 11))
+	random := newRandom()
 	spool, at := clicks.NewSpool(), clicks.Position{}
 	for ago := 59; ago >= 0; ago-- {
 		window := &clicks.Batch{Spool: spool, At: clicks.Position{From: at.From, To: at.From + mostDaily}, Last: true}
-		share := 1.0
+		lastHour := clicks.Hours
 		if ago == 0 {
-			share = float64(hour+1) / 24
+			lastHour = hour
 		}
-		window.Sums = sums(random, domain, today-clicks.Day(ago), share, links)
+		window.Sums = sums(random, domain, today-clicks.Day(ago), lastHour, links)
 		for at.From < window.At.To {
 			receipt, err := send(window)
 			if err != nil {

@@ -15,8 +15,11 @@ import (
 // blockRows is how many clicks a block of rows has at most.
 const blockRows = 1000
 
-// sums returns the clicks of a day, or of a share of it: added up, and one by one for filters.
-func sums(random *rand.Rand, domain string, day clicks.Day, share float64, links []Link) (encoded [][]byte) {
+// newRandom returns the same numbers each time, so that the shop looks the same.
+func newRandom() *rand.Rand { return rand.New(rand.NewPCG(7, 11)) }
+
+// sums returns the clicks of a day up to and including an hour: added up, and one by one for filters.
+func sums(random *rand.Rand, domain string, day clicks.Day, lastHour int, links []Link) (encoded [][]byte) {
 	all, rows, count := map[clicks.Subject]*clicks.Sum{}, &clicks.RowWriter{}, uint64(0)
 	end := func() {
 		if rows.Size() > 0 {
@@ -29,8 +32,11 @@ func sums(random *rand.Rand, domain string, day clicks.Day, share float64, links
 		if l.weekly > 0 && int(day)%7 == i%7 {
 			n *= float64(l.weekly)
 		}
-		for range int(n * share) {
-			click := sampleClick(random, l.Slug)
+		for range int(n) {
+			click := sampleClick(random, l)
+			if click.Hour > lastHour {
+				continue
+			}
 			for _, subject := range click.AppendSubjects(nil, link.Domain(domain)) {
 				if all[subject] == nil {
 					all[subject] = &clicks.Sum{Head: clicks.Head{Day: day, Subject: subject}}
@@ -60,23 +66,34 @@ func addRow(to *clicks.RowWriter, domain string, c *clicks.Click) {
 	to.Add(&row)
 }
 
-func sampleClick(random *rand.Rand, slug string) clicks.Click {
+func sampleClick(random *rand.Rand, l Link) clicks.Click {
 	pick := func(words ...string) string {
 		return words[min(int(math.Abs(random.NormFloat64())*float64(len(words))/2.2), len(words)-1)]
 	}
 	c := clicks.Click{Hour: 8 + random.IntN(16), Visitor: uint32(random.IntN(9000)) * 0x9e3779b1}
-	c.Values[clicks.Slug] = slug
+	if random.IntN(6) == 0 { // Some people are up at night.
+		c.Hour = random.IntN(8)
+	}
+	c.Values[clicks.Slug] = l.Slug
 	if random.IntN(9) == 0 {
 		c.Values[clicks.Bot] = pick("googlebot", "bingbot", "baiduspider")
 		return c
 	}
 	c.Values[clicks.Platform] = pick("wechat", "wechat", "wechat", "qq", "browser", "douyin", "alipay")
 	c.Values[clicks.Device] = pick("mobile", "mobile", "desktop", "tablet")
-	c.Values[clicks.OS] = pick("android", "ios", "windows", "harmonyos")
+	c.Values[clicks.OS] = pick("android", "ios", "harmonyos")
+	if c.Values[clicks.Device] == "desktop" {
+		c.Values[clicks.OS] = "windows"
+	}
 	c.Values[clicks.Country] = "CN"
 	c.Values[clicks.Region] = pick("CN-GD", "CN-ZJ", "CN-SH", "CN-SC", "CN-BJ", "CN-FJ")
 	c.Values[clicks.Referrer] = pick("", "", "weibo.com", "shop.example.com")
-	c.Values[clicks.Source] = pick("fuli.1", "", "fuli.2", "qr:poster", "fuli.3")
+	switch {
+	case len(l.sources) > 0:
+		c.Values[clicks.Source] = pick(l.sources...)
+	case random.IntN(20) == 0: // The groups have a few hundred members, so few of all clicks are theirs.
+		c.Values[clicks.Source] = pick(liveSlug+".1", liveSlug+".2", liveSlug+".3")
+	}
 	return c
 }
 
