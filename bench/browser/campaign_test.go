@@ -46,7 +46,11 @@ func campaign(t *testing.T, s *system, p *page) {
 	p.sees("Running|进行中")
 	p.sees("Links with the tag “tea” are included here|带标签“tea”的短链都计入这里")
 	p.await("the place that sold most, of all 15", `document.querySelectorAll('.brought tbody tr').length === 15 && document.querySelector('.brought tbody tr').innerText.startsWith('New year gift')`)
-	p.sees("Town hall is not getting any visits|“Town hall”没人来")
+	p.sees("Nobody is scanning Town hall|“Town hall”的海报没人扫")
+	p.press("See the QR code|看二维码")
+	p.await("the code", `!!document.querySelector('dialog[open] :is(img, canvas)')`)
+	p.value(`history.back()`)
+	p.await("the page again", `!document.querySelector('dialog[open]')`)
 	p.sees("By hour|按小时") // it began today
 	p.holds("campaign-" + p.name)
 	p.press("New year gift, first 500")

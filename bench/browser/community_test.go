@@ -15,12 +15,12 @@ func (p *page) pressIn(heading, names string) {
 // newGroup creates a live code of a kind and adds a code to its first group.
 func newGroup(t *testing.T, p *page, slug, kind, next string) {
 	p.goTo("/groups")
-	p.press("New live code|新建活码")
+	p.press("New dynamic QR code|新建活码")
 	p.choose("What kind of group?|是哪一类群？", kind)
 	if next != "" {
 		p.choose("Where do members go next?|接下来引导到哪个群？", next)
 	}
-	p.fill("Live code name|群活码的名称", slug)
+	p.fill("Name|群活码的名称", slug)
 	p.fill("Fallback URL when no group is open|备用网址", "https://example.org/shop")
 	p.fill("Custom ending|短链后缀", slug)
 	p.holds("community-" + kind + "-" + p.name)
@@ -52,7 +52,7 @@ func community(t *testing.T, s *system, p *page) {
 	p.holds("today-" + p.name)
 
 	p.goTo("/groups")
-	p.pressIn(flash, "Close this live code|关闭这个活码")
+	p.pressIn(flash, "Close this dynamic QR code|关闭这个活码")
 	p.holds("group-close-" + p.name)
 	p.submit()
 	p.sees(flash + " is closed|已关闭" + flash)
@@ -96,6 +96,6 @@ func community(t *testing.T, s *system, p *page) {
 	p.fill("Name of the new kind|类别名称", "Course "+p.name)
 	p.holds("group-kinds-" + p.name)
 	p.press("Save|保存")
-	p.press("New live code|新建活码")
+	p.press("New dynamic QR code|新建活码")
 	p.await("the new kind", `[...document.querySelectorAll('option')].some((o) => o.innerText === 'Course `+p.name+`')`)
 }

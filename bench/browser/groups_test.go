@@ -37,8 +37,8 @@ func liveCode(t *testing.T, s *system, p *page) {
 	slug := "group-" + p.name
 	p.signIn(token)
 	p.goTo("/groups")
-	p.press("New live code|新建活码")
-	p.fill("Live code name|群活码的名称", "Members "+p.name)
+	p.press("New dynamic QR code|新建活码")
+	p.fill("Name|群活码的名称", "Members "+p.name)
 	p.fill("Groups, in the order they fill up|群名，前一个满了再用下一个", "Members 1\nMembers 2")
 	p.fill("Fallback URL when no group is open|备用网址", "https://example.org/full")
 	p.fill("Custom ending|短链后缀", slug)

@@ -12,6 +12,7 @@
 	import Note from '../parts/Note.svelte';
 	import Tabs from '../parts/Tabs.svelte';
 	import { example } from './example.svelte';
+	import ExampleBar from './ExampleBar.svelte';
 	import Lazy from './Lazy.svelte';
 	import { network } from './network.svelte';
 	import { route } from './route.svelte';
@@ -94,10 +95,6 @@
 			catalog.load();
 		}
 	});
-	if (untrack(() => route.query.has('example'))) {
-		// as suodi dev --example opens it
-		void example.show(true);
-	}
 	$effect(() => {
 		document.title = section ? `${names()[section]} · ${common().product}` : common().product;
 	});
@@ -113,15 +110,7 @@
 >
 	{common().skip}
 </a>
-{#if example.shown}
-	<div class="example" role="status">
-		<span><strong>{common().example}</strong> <span class="how">{common().exampleHow}</span></span><Button
-			onclick={() => example.show(false)}
-		>
-			{common().exampleEnd}
-		</Button>
-	</div>
-{/if}
+<ExampleBar />
 <TopBar pages={shown} {section} />
 {#if network.offline}
 	<div class="offline"><Note>{common().offline}</Note></div>
@@ -153,14 +142,6 @@
 <TabBar pages={shown} {section} />
 
 <style>
-	.example {
-		display: flex;
-		align-items: center;
-		justify-content: center;
-		gap: 1rem;
-		padding: 0.375rem var(--margin);
-		background: var(--tint);
-	}
 	main {
 		max-width: 90rem;
 		margin-inline: auto;
@@ -184,18 +165,12 @@
 		top: 0.5rem;
 	}
 	@media (max-width: 719px) {
-		.how {
-			display: none;
-		}
 		main {
 			padding-top: 0.75rem;
 			padding-bottom: calc(7rem + env(safe-area-inset-bottom));
 		}
 	}
 	@media print {
-		.example {
-			display: none;
-		}
 		main {
 			padding-bottom: 0;
 		}

@@ -1,6 +1,10 @@
 // The example: a tea shop with links, groups and visits, on an installation of its own.
 import { api } from '../api/client';
 import { settle } from '../api/settle';
+import { language } from '../text/language.svelte';
+
+/** Chat groups are how shops sell in China. Elsewhere, people come to see a campaign. */
+const firstPage = (): string => (language.code === 'zh' ? '/today' : '/results/spring');
 
 class Example {
 	/** What this browser shows comes from the example. */
@@ -17,7 +21,7 @@ class Example {
 		);
 		if (!error) {
 			localStorage.removeItem('groups'); // what is there is something else now
-			location.replace(on ? '/today' : '/');
+			location.replace(on ? firstPage() : '/');
 		}
 		return error;
 	}

@@ -80,6 +80,15 @@ class Route {
 
 	/** Sets query parameters, each to one value or several; empty ones are removed. */
 	set(changes: Record<string, string | string[]>): void {
+		this.go(this.addressWith(changes), { replace: true });
+	}
+
+	/** Like set, but as a step that the browser's back button takes back. */
+	push(changes: Record<string, string | string[]>): void {
+		this.go(this.addressWith(changes));
+	}
+
+	private addressWith(changes: Record<string, string | string[]>): string {
 		const query = new URLSearchParams(this.query);
 		for (const [name, values] of Object.entries(changes)) {
 			query.delete(name);
@@ -88,7 +97,7 @@ class Route {
 			}
 		}
 		const text = query.toString();
-		this.go(this.path + (text ? `?${text}` : ''), { replace: true });
+		return this.path + (text ? `?${text}` : '');
 	}
 
 	/** Opens links within the console without loading the document again. */

@@ -142,11 +142,11 @@
 	{:else}
 		<h2><a href={linkPath(code.domain, code.slug)}>{escapeControls(nameOf(code))}</a></h2>
 		{#if signs.length}<p class="second">{signs.join(' · ')}</p>{/if}
-		<p class="second">
-			{code.short_url} ·
-			<button type="button" class="way touch" onclick={() => (poster = 'code')}>{w().poster}</button>
-			· <button type="button" class="way touch" onclick={() => (poster = 'poster')}>{w().makePoster}</button>
-		</p>
+		<p class="second">{code.short_url}</p>
+		<div class="posters">
+			<Button icon="picture" onclick={() => (poster = 'poster')}>{w().makePoster}</Button>
+			<Button icon="code" onclick={() => (poster = 'code')}>{w().poster}</Button>
+		</div>
 		<ul>
 			{#each (code.slots ?? []).filter((s) => !urgent || s.due) as slot (slot.id)}<Group
 					{code}
@@ -254,12 +254,10 @@
 	summary {
 		padding-block: 0.625rem;
 	}
-	p button {
-		padding: 0;
-		border: 0;
-		background: none;
-		font-size: inherit;
-		text-decoration: underline;
+	.posters {
+		display: flex;
+		gap: 0.5rem;
+		margin-top: 0.5rem;
 	}
 	.ways {
 		display: flex;

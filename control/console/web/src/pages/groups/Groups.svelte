@@ -52,7 +52,7 @@
 	}
 </script>
 
-<Tabs />
+<Tabs {codes} />
 <header>
 	<h1>{w().title}</h1>
 	{#if due}<Button kind="bare" pressed={urgent} onclick={() => (urgent = !urgent)}>

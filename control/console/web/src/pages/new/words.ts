@@ -39,8 +39,8 @@ export const newWords = words({
 		scanHow: 'Point the camera at the code.',
 		noCamera: 'There is no camera, or the browser is blocking it. Choose a picture instead.',
 		groupHow:
-			'Groups fill up and their codes expire. With a live code, you can switch to another group without reprinting your poster.',
-		makeLive: 'Create a live code',
+			'Groups fill up and their codes expire. With a dynamic QR code, you can switch to another group without reprinting your poster.',
+		makeLive: 'Create a dynamic QR code',
 		noCode: 'No QR code found in this picture. Move closer, or choose another picture.',
 		guard: 'Ask visitors to use a browser',
 		guardHint: 'in these apps',

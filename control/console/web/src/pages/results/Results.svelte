@@ -16,7 +16,7 @@
 	import { itemWords } from '../../text/itemWords';
 	import Campaign from './Campaign.svelte';
 	import Figures from '../../subjects/results/Figures.svelte';
-	import Place from './Place.svelte';
+	import Recipients from './Recipients.svelte';
 	import { stageOf, type Stage } from './stage';
 	import { resultsWords as w } from '../../subjects/results/words';
 
@@ -28,6 +28,7 @@
 	let editing = $state(false);
 	let stage: Stage | undefined = $state();
 	let removing = $state(false);
+	let choosingRecipients = $state(false);
 	const now = $derived(campaigns.find((c) => c.name === name));
 	const [link, tag, space] = $derived([
 		route.query.getAll('link'),
@@ -35,6 +36,7 @@
 		route.query.get('space') ?? '',
 	]);
 	const of = $derived(name ? { saved: name } : link.length ? { link } : tag ? { tag } : space ? { space } : {});
+	const mayReport = $derived(!!now && !now.orphaned && session.may('put-campaign-recipients'));
 	/** The tag that makes links count for the campaign; empty: something else does. */
 	const marked = $derived((name && now?.tag) || '');
 	const title = $derived(name ? (now?.title ?? name) : link.join(', ') || tag || space);
@@ -50,32 +52,6 @@
 		}
 	}
 	void list();
-	/** Who gets the campaign's report on Mondays. */
-	let hooks: Schemas['WebhookBody'][] = $state.raw([]);
-	const told = $derived(
-		hooks.filter(
-			(h) =>
-				!h.paused &&
-				!h.orphaned &&
-				!h.slug &&
-				(!h.events?.length || h.events.includes('campaign.report')) &&
-				(!h.tag || h.tag === now?.tag) &&
-				(!h.domain || h.domain === now?.domain),
-		),
-	);
-	$effect(() => {
-		if (name && session.may('put-webhook')) {
-			void settle(api.GET('/v1/webhooks')).then(({ data }) => (hooks = data?.webhooks ?? hooks));
-		}
-	});
-
-	async function send() {
-		error = (await settle(api.POST('/v1/campaigns/{name}/report', { params: { path: { name } } }))).error;
-		if (!error) {
-			toasts.show(w().sent);
-		}
-	}
-
 	async function remove() {
 		error = (await settle(api.DELETE('/v1/campaigns/{name}', { params: { path: { name } } }))).error;
 		if (!error) {
@@ -122,7 +98,6 @@
 		<Orphaned kind="share" name={page.name} onadopted={list} />
 	{/each}
 {/if}
-{#if now}<Place place={now.place} />{/if}
 {#if marked && session.may('create-link')}
 	<p class="soft">
 		{w().counts(escapeControls(marked))}
@@ -132,12 +107,13 @@
 		· <a href="/links?{new URLSearchParams({ add: marked })}">{w().addOld}</a>
 	</p>
 {/if}
-{#if told.length && !now?.orphaned}<p class="soft">
-		{w().reportsTo} <a href="/settings/webhooks">{told.map((h) => h.name).join(', ')}</a>
-		<Button kind="bare" onclick={send}>{w().sendNow}</Button>
-	</p>{/if}
+{#if mayReport}{#key name}<Recipients {name} bind:editing={choosingRecipients} />{/key}{/if}
 {#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-{#key JSON.stringify(of)}<Figures {of} onread={(results) => (stage = results && stageOf(results))} />{/key}
+{#key JSON.stringify(of)}<Figures
+		{of}
+		onrecipients={mayReport ? () => (choosingRecipients = true) : undefined}
+		onread={(results) => (stage = results && stageOf(results))}
+	/>{/key}
 
 {#if removing}<DeleteDialog
 		title={itemWords().removeAsk(escapeControls(title))}

@@ -1,8 +1,6 @@
 <script lang="ts">
 	import { onMount } from 'svelte';
-	import { api, type Schemas } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
-	import { settle } from '../../api/settle';
 	import { session } from '../../app/session.svelte';
 	import { keepFresh } from '../../app/visible';
 	import Button from '../../parts/Button.svelte';
@@ -12,12 +10,11 @@
 	import { day, escapeControls, moment, number, percent, weekday } from '../../text/format';
 	import { toField } from '../../text/local';
 	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
-	import { accessOf, byName, dueOf, slotPath, type LiveCode } from '../../subjects/group/groups';
+	import { slotPath } from '../../subjects/group/groups';
 	import { replaceWords } from '../../subjects/group/replaceWords';
 	import { careWords, groupWords } from '../../subjects/group/words';
 	import { top, totals } from '../../subjects/clicks/stats';
 	import {
-		groupsOf,
 		linkFrom,
 		postIn,
 		postOf,
@@ -27,45 +24,21 @@
 		type Shown,
 		type Week,
 	} from '../../subjects/week/week';
+	import { choresOf, emptyAgenda, postKey, readAgenda } from '../../subjects/week/chores';
 	import Send from '../../subjects/week/Send.svelte';
 	import { todayWords as w } from '../../subjects/week/todayWords';
 
 	/** What somebody who runs groups does each morning, one thing after the other. */
 	const dayAgo = (days: number) => toField(new Date(Date.now() - days * 86_400_000)).slice(0, 10);
 
-	let weeks: Week[] = $state.raw([]);
-	let groups: Group[] = $state.raw([]);
-	let codes: LiveCode[] = $state.raw([]);
-	/** Partners with orders that wait for a decision. */
-	let undecided: Schemas['OwedBody'][] = $state.raw([]);
+	let agenda = $state.raw(emptyAgenda);
 	let loaded = $state(false);
 	let error: unknown = $state.raw();
 	let yesterday: { people: number; before: number; best?: { name: string; n: number } } | undefined = $state.raw();
 	let sending: { week: Week; entry: Shown; groups: Group[]; first: number } | undefined = $state.raw();
 
-	const open = $derived(new Set(codes.filter((c) => accessOf(c) === 'open').map((c) => `${c.domain}/${c.slug}`)));
-	const entries = $derived(
-		weeks
-			.filter((week) => week.open)
-			.flatMap((week) =>
-				(week.entries ?? [])
-					.filter((e) => e.today)
-					.map((entry) => ({ week, entry, ...groupsOf(week, groups) })),
-			),
-	);
-	const due = $derived(dueOf(codes));
-	const quiet = $derived(groups.filter((g) => g.suggest && open.has(`${g.domain}/${g.slug}`)));
-	const keyOf = (entry: Shown, group: Group) => `${entry.post} ${group.from}`;
-	const posts = $derived(
-		entries.flatMap((e) =>
-			e.groups.map((g) => ({
-				key: keyOf(e.entry, g),
-				done: postIn(e.entry, g) ?? !session.may('record-week-post'),
-			})),
-		),
-	);
-	const all = $derived(posts.length + due.length + quiet.length + undecided.length);
-	const left = $derived(all - posts.filter((p) => p.done).length);
+	const { weeks, undecided } = $derived(agenda);
+	const { entries, posts, due, quiet, all, left } = $derived(choresOf(agenda));
 	/** The next thing to do has the one filled button. */
 	const first = $derived(
 		posts.find((p) => !p.done)?.key ?? (due.length ? 'code' : quiet.length ? 'quiet' : 'partner'),
@@ -80,19 +53,7 @@
 	);
 
 	async function read() {
-		const judges = session.may('list-commissions') && session.may('judge-commission');
-		const [care, programme, live, owed] = await Promise.all([
-			settle(api.GET('/v1/care')),
-			settle(api.GET('/v1/weeks')),
-			settle(api.GET('/v1/live-codes')),
-			judges ? settle(api.GET('/v1/commissions')) : undefined,
-		]);
-		undecided = owed?.data?.partners?.filter((p) => p.undecided) ?? undecided;
-		groups = byName(care.data?.groups ?? groups);
-		weeks = programme.data?.weeks ?? weeks;
-		codes = live.data?.live_codes ?? codes;
-		loaded = !(care.error ?? programme.error ?? live.error);
-		error = care.error ?? programme.error ?? live.error ?? owed?.error;
+		({ agenda, complete: loaded, error } = await readAgenda(agenda));
 		sending = sending && { ...sending, ...sameEntry(weeks, sending) };
 		if (session.may('get-click-totals')) {
 			const day = (ago: number) => ({ from: dayAgo(ago), to: dayAgo(ago) });
@@ -145,7 +106,7 @@
 			</span>
 		</div>
 		{#if post && !post.skipped}<Icon name="check" />{:else}<Button
-				kind={keyOf(entry, group) === first ? 'main' : post ? 'bare' : 'tool'}
+				kind={postKey(entry, group) === first ? 'main' : post ? 'bare' : 'tool'}
 				onclick={onsend}
 			>
 				{w().send}

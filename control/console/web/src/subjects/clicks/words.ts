@@ -6,16 +6,16 @@ export const numbersWords = words({
 		hours: 'Clicks in the last two hours',
 		lastMinutes: 'Clicks in the last five minutes',
 		earlier: (n: number) => `${number(n)} in the two hours before`,
-		visits: 'Visits as they happen',
+		visits: 'Clicks as they happen',
 		hold: 'Pause',
 		goOn: 'Resume',
 		bot: 'bot',
-		noVisits: 'No visits to show. The next one will appear here.',
-		visitsHow: 'Above a hundred visits per second, only a sample is shown. IP addresses are never shown.',
+		noVisits: 'No clicks to show. The next one will appear here.',
+		visitsHow: 'Above a hundred clicks per second, only a sample is shown. IP addresses are never shown.',
 		silent: (n: number) =>
 			n === 1
-				? 'Visits to 1 edge are missing from this list.'
-				: `Visits to ${number(n)} edges are missing from this list.`,
+				? 'Clicks on 1 server are missing from this list.'
+				: `Clicks on ${number(n)} servers are missing from this list.`,
 		now: 'clicks',
 		then: 'previous',
 		botsShort: 'bots (not counted)',
@@ -26,7 +26,7 @@ export const numbersWords = words({
 		when: 'When',
 		nothing: 'No clicks in this period.',
 		chartName: (days: number) => `Clicks over ${days} days. Use the arrow keys to move from day to day.`,
-		missing: 'Visits to missing links',
+		missing: 'Clicks on missing links',
 		cameFrom: 'These visitors came from',
 		make: 'Create this link',
 		like: (slug: string) => `/${slug} exists. Ignore case?`,

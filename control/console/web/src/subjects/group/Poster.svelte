@@ -19,13 +19,16 @@
 	/** Makes a link's poster; for a live code, also one for each branch. Its texts are kept for the next one. */
 	let {
 		code,
+		first,
 		onclose,
 	}: {
 		code: Pick<LiveCode, 'domain' | 'slug' | 'short_url'> & {
 			title?: string;
-			slots?: LiveCode['slots'];
+			slots?: { topic?: string }[] | null;
 			pass?: boolean;
 		};
+		/** The branch whose poster is shown at first. */
+		first?: string;
 		onclose: () => void;
 	} = $props();
 
@@ -41,7 +44,7 @@
 			color: accent,
 		}),
 	);
-	let branch = $state(branches[0] ?? '');
+	let branch = $state(untrack(() => first) ?? branches[0] ?? '');
 	let photo: File | undefined = $state.raw();
 	let shown = $state('');
 	let error: unknown = $state.raw();

@@ -54,7 +54,7 @@ export const replaceWords = words({
 			`${when ? `From now until ${when}` : 'From now on'}, people with a pass see the new code. Everyone else who scans the poster or opens the link is told that they cannot join.`,
 		saved: 'Saved for later',
 		later: 'Visitors see the new code once the groups before this one are full.',
-		closed: 'Visitors cannot see the new code yet, because the live code is paused, has ended or has not started.',
+		closed: 'Visitors cannot see the new code yet, because the dynamic QR code is paused, has ended or has not started.',
 		places: 'Places left',
 		next: 'Ends',
 		look: 'What visitors see',

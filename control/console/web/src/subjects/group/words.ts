@@ -2,11 +2,11 @@ import { words } from '../../text/language.svelte';
 
 export const groupWords = words({
 	en: {
-		title: 'Live codes',
-		add: 'New live code',
-		none: 'No live codes yet',
+		title: 'Dynamic QR codes',
+		add: 'New dynamic QR code',
+		none: 'No dynamic QR codes yet',
 		noneHow:
-			'A live code is a QR code that you print once. People who scan it see your group’s current code, which you can replace at any time.',
+			'A dynamic QR code is printed once. People who scan it see your group’s current code, which you can replace at any time.',
 		due: (n: number) => (n === 1 ? '1 group needs a code' : `${n} groups need a code`),
 		current: 'in use now',
 		following: 'next',
@@ -44,7 +44,7 @@ export const groupWords = words({
 			'A group’s code works for seven days, or until the group has 200 members. Each morning, staff are reminded which codes to replace.',
 		wecom: 'WeCom or another app',
 		wecomHow: 'A join link does not expire, and the app automatically creates a new group when one is full.',
-		name: 'Live code name',
+		name: 'Name',
 		nameHow: 'Visitors see this above the code.',
 		groups: 'Groups, in the order they fill up',
 		groupsHow: 'One per line. You can add their codes in the next step.',
@@ -81,7 +81,7 @@ export const groupWords = words({
 		closed: 'closed',
 		banned: 'blocked',
 		closedOnes: 'Closed',
-		close: 'Close this live code',
+		close: 'Close this dynamic QR code',
 		closeOf: (title: string) => `Close ${title}?`,
 		closeHow:
 			'Anyone who scans its poster will then be sent to the next group or, if there is none, to the fallback URL.',
@@ -90,7 +90,7 @@ export const groupWords = words({
 		closedNow: (title: string) => `${title} is closed.`,
 		reopen: 'Open it again',
 		reopened: (title: string) => `${title} is open again.`,
-		reopenHow: 'This live code has ended. If you do not set a new end date, it will stay open.',
+		reopenHow: 'This dynamic QR code has ended. If you do not set a new end date, it will stay open.',
 		openUntil: 'Open until',
 		makePass: 'Create a pass',
 		passFor: 'Order number or other reference',
@@ -330,7 +330,7 @@ export const posterWords = words({
 export const tabWords = words({
 	en: {
 		all: 'Communities',
-		groups: 'Live codes',
+		groups: 'Dynamic QR codes',
 		week: 'Weekly schedule',
 		ladder: 'Group funnel',
 		care: 'Quiet groups',
@@ -344,8 +344,8 @@ export const ladderWords = words({
 		how: (days: number) =>
 			`How often each group’s code was opened in the last ${days} days. Each step may include different people, because nobody is tracked from one group to the next.`,
 		none: 'No group funnel yet',
-		noneHow: 'Edit a live code and choose where its members go next. The funnel will then appear here.',
-		people: (n: string) => `${n} visits`,
+		noneHow: 'Edit a dynamic QR code and choose where its members go next. The funnel will then appear here.',
+		people: (n: string) => `${n} clicks`,
 		drop: (share: string) => `${share} fewer than in the previous step`,
 		joined: (days: number) =>
 			`How often each group’s code was opened in the last ${days} days. Steps can only be compared person by person for groups whose member IDs are known.`,

@@ -2,11 +2,8 @@
 	import { api, type Schemas } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
 	import { settle } from '../../api/settle';
-	import { download } from '../../app/download.svelte';
-	import { network } from '../../app/network.svelte';
 	import { route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
-	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import CopyButton from '../../parts/CopyButton.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
@@ -14,18 +11,15 @@
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
 	import { common } from '../../text/common';
-	import { escapeControls, percent } from '../../text/format';
 	import { toField } from '../../text/local';
 	import { quote } from '../../text/quote';
 	import Live from '../clicks/Live.svelte';
 	import { follow } from '../clicks/stats';
 	import Connect from './Connect.svelte';
+	import Export from './Export.svelte';
 	import Judgement from './Judgement.svelte';
-	import { totalsOf } from './lists';
 	import Mistyped from './Mistyped.svelte';
-	import { valueName } from './names';
 	import Share from './Share.svelte';
-	import Unlinked from './Unlinked.svelte';
 	import { resultsWords as w } from './words';
 
 	/** How a campaign, a link or everything did. Days and filter are in the address. */
@@ -34,8 +28,12 @@
 		marks?: { at: string; text: string }[];
 		/** Called once the figures are there, for what can wait for them. */
 		onread?: (results?: Schemas['Results']) => void;
+		/** Called after a link was changed from here. */
+		onchange?: () => void;
+		/** Opens the choice of who gets the report. */
+		onrecipients?: (() => void) | undefined;
 	}
-	let { of, marks = [], onread }: Props = $props();
+	let { of, marks = [], onread, onchange, onrecipients }: Props = $props();
 
 	const properties = $derived([
 		'os',
@@ -56,6 +54,8 @@
 	let results: Schemas['Results'] | undefined = $state.raw();
 	let hints: Schemas['ClickHint'][] = $state.raw([]);
 	let error: unknown = $state.raw();
+	/** Counts the changes that were made from here, after each of which the figures are read again. */
+	let changes = $state(0);
 	let dialog: 'share' | 'report' | 'connect' | undefined = $state();
 
 	/** These are the results of everything. */
@@ -78,7 +78,6 @@
 			properties.map((by) => [by, route.query.getAll(by)]).filter(([, values]) => values?.length),
 		) as Record<string, string[]>,
 	);
-	const filtered = $derived(Object.keys(filter).length > 0);
 	const [domain, slug] = $derived.by(() => {
 		const name = of.link?.length === 1 ? (of.link[0] ?? '') : '';
 		return [name.slice(0, name.indexOf('/')), name.slice(name.indexOf('/') + 1)];
@@ -97,66 +96,19 @@
 		].join(' '),
 	);
 
-	/** The properties that are filtered by, and the values of each. */
-	const chosen = $derived(
-		Object.entries(filter).map(([by, values]): [string, string[]] => {
-			const known = results?.breakdowns?.find((b) => b.by === by)?.values ?? [];
-			return [
-				w().by[by] ?? by,
-				values.map(
-					(value) => escapeControls(known.find((v) => v.value === value)?.name ?? '') || valueName(by, value),
-				),
-			];
-		}),
-	);
-
+	/** Each filter is a step in the browser's history, so that Back takes off the last one. */
 	function choose(by: string, value: string) {
 		const values = filter[by] ?? [];
-		route.set({ [by]: values.includes(value) ? values.filter((v) => v !== value) : [...values, value] });
+		route.push({ [by]: values.includes(value) ? values.filter((v) => v !== value) : [...values, value] });
 	}
 
-	/** Downloads the days, with the clicks of each link, as a table, and below it the totals of each link. */
-	async function save(r: Schemas['Results']) {
-		const files = await network
-			.load(() => import('../../app/files'))
-			.catch((error: unknown) => void toasts.show(common().failed(errorMessage(error))));
-		if (!files) {
-			return;
-		}
-		const all = r.days ?? [];
-		const links = (filtered ? [] : (r.links ?? [])).filter((l) => l.days?.length); // their days are not filtered
-		const totals = totalsOf(r, [w().brought, w().link, w().people, w().orders], w().value);
-		const head = [
-			w().day,
-			w().people,
-			w().visitors,
-			w().bots,
-			w().orders,
-			...links.map((l) =>
-				links.some((other) => other !== l && other.title === l.title)
-					? `${l.title} (${l.domain}/${l.slug})`
-					: l.title,
-			),
-		];
-		const name = [slug || of.saved || of.tag || 'clicks', r.from, r.to]
-			.join('-')
-			.replace(/[^\p{L}\p{N}.-]+/gu, '-');
-		download(
-			files.csv([
-				head,
-				...all.map((d, i) => [
-					d.day,
-					d.people,
-					d.visitors ?? '',
-					d.bots,
-					d.orders,
-					...links.map((l) => l.days?.[i - all.length + l.days.length] ?? ''),
-				]),
-				[],
-				...totals,
-			]),
-			`${name}.csv`,
-		);
+	function showAll() {
+		route.push(Object.fromEntries(properties.map((by) => [by, ''])));
+	}
+
+	function changed() {
+		changes++;
+		onchange?.();
 	}
 
 	$effect(() => {
@@ -164,6 +116,7 @@
 			onread?.();
 			return;
 		}
+		void changes;
 		const query = { ...of, ...period, ...filter };
 		let current = true;
 		const end = follow(async () => {
@@ -229,18 +182,13 @@
 			/>
 		</span>
 	{/if}
-	{#if filtered}<span class="soft">
-			{w().only(chosen)}{results && results.coverage < 0.995 ? ` ${w().coverage(percent(results.coverage))}` : ''}
-			<button type="button" onclick={() => route.set(Object.fromEntries(properties.map((by) => [by, ''])))}>
-				{w().everybody}
-			</button>
-		</span>{/if}
 	{#if results && days !== 'now'}
 		<span class="tools">
-			{#if session.may('put-domain')}<span class="desk">
-					<CopyButton text={command} kind="bare" icon="command" name={common().copyCommand} />
-				</span>{/if}
-			<Button kind="bare" icon="download" onclick={() => results && save(results)}>{w().export}</Button>
+			<Export
+				{results}
+				subject={slug || of.saved || of.tag || of.space || ''}
+				command={session.may('put-domain') ? command : ''}
+			/>
 			<Button icon="copy" onclick={() => (dialog = 'report')}>{w().report}</Button>
 			{#if (subject.length || of.space) && session.may('create-share')}<Button
 					kind={of.saved ? 'main' : 'tool'}
@@ -262,14 +210,13 @@
 			</Note>{/each}
 	</div>
 	{#if session.may('update-link') && results.links}<Mistyped links={results.links} {whole} />{/if}
-	{#if of.saved && results.goal?.of === 'orders' && session.may('edit-links')}<Unlinked
-			links={results.links ?? []}
-		/>{/if}
 	<Judgement
 		{results}
 		{filter}
 		{choose}
 		{marks}
+		onchange={changed}
+		onshowall={showAll}
 		connect={!of.link && session.may('edit-links') ? () => (dialog = 'connect') : undefined}
 	/>
 {:else if !error}<Loading />{/if}
@@ -292,7 +239,18 @@
 <Dialog open={dialog === 'report'} title={w().report} onclose={() => (dialog = undefined)}>
 	<p class="soft">{w().reportHelp}</p>
 	<pre>{results?.report}</pre>
-	{#if of.saved && session.may('put-webhook')}<a href="/settings/webhooks?event=campaign.report">{w().weekly}</a>{/if}
+	{#if onrecipients}
+		<div>
+			<Button
+				onclick={() => {
+					dialog = undefined;
+					onrecipients();
+				}}
+			>
+				{w().weekly}
+			</Button>
+		</div>
+	{/if}
 	{#snippet actions()}
 		<Button kind="bare" onclick={() => (dialog = undefined)}>{common().close}</Button>
 		<Button
@@ -328,12 +286,6 @@
 		border-radius: var(--radius);
 		background: var(--card);
 	}
-	.soft button {
-		padding: 0;
-		border: 0;
-		background: none;
-		text-decoration: underline;
-	}
 	pre {
 		overflow: auto;
 		max-height: 24rem;
@@ -347,9 +299,11 @@
 	@media (max-width: 719px) {
 		.bar > :global([role='radiogroup']) {
 			width: 100%;
+			flex-wrap: nowrap;
+			overflow-x: auto;
 		}
-		.desk {
-			display: none;
+		.bar > :global([role='radiogroup'] label) {
+			flex: 1 0 auto;
 		}
 	}
 	@media (max-width: 389px) {

@@ -2,12 +2,13 @@
 	import { tick } from 'svelte';
 	import type { Schemas } from '../../api/client';
 	import { catalog } from '../../catalog/catalog.svelte';
-	import { moment } from '../../text/format';
+	import { day, dayRange, escapeControls, moment, sentences } from '../../text/format';
 	import Audience from './judgement/Audience.svelte';
 	import Days from './judgement/Days.svelte';
 	import Hours from './judgement/Hours.svelte';
 	import KeyFigures from './judgement/KeyFigures.svelte';
 	import LinkTable from './judgement/LinkTable.svelte';
+	import Posters from './judgement/Posters.svelte';
 	import Trial from './judgement/Trial.svelte';
 	import Verdict from './judgement/Verdict.svelte';
 	import { restOf } from './lists';
@@ -27,15 +28,31 @@
 		connect?: (() => void) | undefined;
 		/** What happened to a link. */
 		marks?: { at: string; text: string }[];
+		/** Called after a link was changed from here. */
+		onchange?: () => void;
+		/** Removes the filter. */
+		onshowall?: () => void;
 	}
-	let { results, filter = {}, choose, shared = false, connect, marks = [] }: Props = $props();
+	let {
+		results,
+		filter = {},
+		choose,
+		shared = false,
+		connect,
+		marks = [],
+		onchange = () => {},
+		onshowall,
+	}: Props = $props();
 
 	let showsBots = $state(false);
 
 	const filtered = $derived(Object.values(filter).some((values) => values.length));
-	const showsOrders = $derived(results.now.orders + results.before.orders > 0 || results.goal?.of === 'orders');
+	const showsOrders = $derived(
+		results.now.orders + results.before.orders + (results.refunds?.full ?? 0) > 0 || results.goal?.of === 'orders',
+	);
 	/** Whoever shares results can hide the value of orders. */
 	const showsValues = $derived(!shared || !!results.now.values?.length);
+	const periodText = $derived(results.from === results.to ? day(results.to) : dayRange(results.from, results.to));
 	const linkCount = $derived(results.links?.length ?? 0);
 	const rest = $derived(restOf(results));
 	/** For a single link, the pages and apps that people came from take the place of the table of links. */
@@ -51,20 +68,12 @@
 		await tick();
 		document.getElementById('bots')?.scrollIntoView({ block: 'center' });
 	}
-
-	/** What is said when the server suggests no next step. */
-	function adviceWithoutSteps(): string {
-		const { goal } = results;
-		if (!goal || goal.over) {
-			return w().idle;
-		}
-		if (goal.reached >= goal.target) {
-			return w().higher;
-		}
-		return goal.on || !goal.expected ? w().idle : w().behind;
-	}
 </script>
 
+<p class="scope second soft">
+	{sentences(w().period(periodText), ...(results.notes ?? []).map(escapeControls))}
+	{#if filtered && onshowall}<button type="button" onclick={onshowall}>{w().everybody}</button>{/if}
+</p>
 <Verdict {results} {filtered} {shared} />
 <KeyFigures
 	{results}
@@ -78,13 +87,14 @@
 />
 <div class="columns" class:one={singleLink}>
 	<div>
+		<Posters {results} {showsOrders} {showsValues} />
 		<LinkTable {results} {filter} {choose} {shared} {showsOrders} {showsValues} {singleLink} />
 		<Days {results} {shared} {marks} />
 		{#if results.now.people}
 			<Hours {results} chosenHours={filter.hour} {choose} />
 		{/if}
 		{#if !shared && (results.steps?.length || (results.name && linkCount))}
-			<Steps steps={results.steps ?? []} none={adviceWithoutSteps()} />
+			<Steps {results} {filtered} {onchange} />
 		{/if}
 	</div>
 	<div>
@@ -99,6 +109,13 @@
 <p class="hint">{w().asOf(moment(results.as_of))}</p>
 
 <style>
+	.scope button {
+		min-height: 1.5rem;
+		padding: 0;
+		border: 0;
+		background: none;
+		text-decoration: underline;
+	}
 	.columns,
 	.columns > div {
 		display: grid;
@@ -119,6 +136,9 @@
 		}
 	}
 	@media print {
+		.scope button {
+			display: none;
+		}
 		:global(html) {
 			font-size: 11.5px;
 		}

@@ -60,7 +60,8 @@
 <Dialog open title={w().share} onclose={done}>
 	<p class="soft">{w().shareHelp}</p>
 	{#if shares.some((s) => onlyHere(s.url))}<Note title={w().local}>
-			{session.may('put-domain') ? w().localHow : w().localAsk}
+			{w().localAsk}
+			{#if session.may('put-domain')}<a href="/manual/people" target="_blank">{w().localManual}</a>{/if}
 		</Note>{/if}
 	{#each shares as s (s.name)}
 		<div class="made">

@@ -1,50 +1,36 @@
 <script lang="ts">
 	import type { Schemas } from '../../api/client';
-	import { linkPath } from '../../app/route.svelte';
-	import { catalog } from '../../catalog/catalog.svelte';
-	import Button from '../../parts/Button.svelte';
-	import { day, escapeControls, number } from '../../text/format';
-	import { resultsWords as w } from './words';
+	import { escapeControls } from '../../text/format';
+	import Advice from './Advice.svelte';
+	import StepButton from './StepButton.svelte';
+	import { stepWords as w } from './stepWords';
 
 	/** What to do next. */
 	interface Props {
-		steps: Schemas['Step'][];
-		/** What is said if there is nothing to do. */
-		none: string;
+		results: Schemas['Results'];
+		filtered: boolean;
+		/** Called after a step has changed a link. */
+		onchange: () => void;
 	}
-	let { steps, none }: Props = $props();
+	let { results, filtered, onchange }: Props = $props();
+
+	const keyOf = (step: Schemas['Step']): string =>
+		[step.kind, step.domain, step.slug, step.platform, step.slot, step.branch].join(' ');
 </script>
 
 <section class="next" id="next">
 	<h2>{w().next}</h2>
-	{#if !steps.length}<p class="soft">{none}</p>{/if}
 	<ul>
-		{#each steps as s (s.kind + s.domain + s.slug + s.platform)}
-			{@const what =
-				s.kind === 'silent'
-					? catalog.name(s.platform ?? '')
-					: s.kind === 'winner'
-						? w().page(s.target ?? '', s.title ?? '')
-						: s.kind === 'refused'
-							? number(s.visits ?? 0)
-							: (s.title ?? '')}
+		{#each results.steps ?? [] as step (keyOf(step))}
+			{@const [matter, proof, verb] = w().texts[step.kind](step)}
 			<li>
-				<i class={s.kind} aria-hidden="true"></i>
-				<p>
-					<strong>{escapeControls(w().steps[s.kind]?.(what) ?? '')}</strong>
-					<span class="soft">{w().proofs[s.kind]?.(s.since ? day(s.since) : '')}</span>
-				</p>
-				<Button
-					kind={s.kind === 'dead' ? 'second' : 'tool'}
-					href={s.slug
-						? linkPath(s.domain, s.slug)
-						: `/links?${new URLSearchParams({ domain: s.domain }).toString()}`}
-				>
-					{w().verbs[s.kind]}
-				</Button>
+				<i class={step.kind} aria-hidden="true"></i>
+				<p><strong>{escapeControls(matter)}</strong> <span class="soft">{proof}</span></p>
+				<StepButton {step} {verb} links={results.links ?? []} {onchange} />
 			</li>
 		{/each}
 	</ul>
+	{#if !results.steps?.length}<Advice {results} {filtered} />{/if}
 </section>
 
 <style>
@@ -69,12 +55,15 @@
 		border-radius: 50%;
 		background: var(--quiet);
 	}
-	.dead {
+	.dead,
+	.full {
 		border-radius: 0;
 		background: var(--bad);
 		rotate: 45deg;
 	}
-	.silent {
+	.silent,
+	.codeless,
+	.untracked {
 		background: var(--warn);
 	}
 	.winner {
@@ -104,7 +93,7 @@
 			background: none;
 			rotate: none;
 		}
-		section :global(a) {
+		section :global(:is(a, button)) {
 			display: none;
 		}
 	}

@@ -1,4 +1,4 @@
-import { hidesVisitors, listsOf, restOf, sizeOf, totalsOf, unplacedIn } from './lists';
+import { hidesVisitors, isFilteredOut, isInformative, listsOf, restOf, sizeOf, unplacedIn } from './lists';
 
 const day = (name: string, orders: number) => ({ day: name, people: 0, bots: 0, orders });
 const link = (people: number, orders: number) => ({
@@ -69,25 +69,31 @@ for (const [got, want] of [
 	[String(unplacedIn(results)), '68'],
 	[
 		JSON.stringify(
-			totalsOf(
-				{
-					...results,
-					now: { ...results.now, values: sold.values },
-					links: [
-						{ ...link(4, 2), domain: 'a.example', slug: 'b', title: 'B', values: sold.values.slice(1) },
-					],
-				},
-				['Link'],
-				'Value',
-			),
+			restOf({
+				...results,
+				now: { ...results.now, values: sold.values },
+				links: [{ ...link(4, 2), values: [{ currency: 'EUR', amount: 5.9 }] }],
+			}).values,
 		),
-		'[["Link","Value CNY","Value EUR"],["B","a.example/b",4,2,0,6]]',
+		'[{"currency":"CNY","amount":9},{"currency":"EUR","amount":0.1}]',
+	],
+	[
+		listsOf(results, true)
+			.map((list) => isFilteredOut(list, ['door']))
+			.join(),
+		'true,false,false',
+	],
+	[
+		listsOf(results, false)
+			.map((list) => isInformative(list, 7))
+			.join(),
+		'true,true,false',
 	],
 	[
 		[33, 34].map((visitors) => hidesVisitors({ ...results, days: [{ ...day('2026-12-18', 0), visitors }] })).join(),
 		'true,false',
 	],
-	[JSON.stringify(restOf(results)), '{"people":252,"orders":31}'],
+	[JSON.stringify(restOf(results)), '{"people":252,"orders":31,"values":[]}'],
 ]) {
 	if (got !== want) {
 		throw new Error(`got ${got}, want ${want}`);

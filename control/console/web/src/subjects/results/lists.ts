@@ -59,19 +59,6 @@ export function sizeOf(
 	return Math.max(0, size); // refunds can exceed orders
 }
 
-/** The table of what each link brought, below the names of its first columns and the currencies: title, address, clicks, orders and values. */
-export function totalsOf(r: Results, names: string[], value: string): (string | number)[][] {
-	const currencies = (r.now.values ?? []).map((v) => v.currency);
-	const rows = (r.links ?? []).map((l) => [
-		l.title,
-		`${l.domain}/${l.slug}`,
-		l.people,
-		l.orders,
-		...currencies.map((c) => l.values?.find((v) => v.currency === c)?.amount ?? 0),
-	]);
-	return [[...names, ...currencies.map((c) => `${value} ${c}`.trim())], ...rows];
-}
-
 /** How many orders no click is known of, so that nobody can say who made them. */
 export const unplacedIn = (r: Results): number =>
 	r.now.orders -
@@ -84,9 +71,38 @@ export function hidesVisitors(r: Results): boolean {
 	return r.now.people >= 50 && r.now.people > 20 * visitors;
 }
 
+/** Adds up amounts of money, currency by currency. What is left of rounding is left out. */
+export function sumOfValues(values: Schemas['Value'][]): Schemas['Value'][] {
+	const thousandths = new Map<string, number>();
+	for (const { currency, amount } of values) {
+		thousandths.set(currency, (thousandths.get(currency) ?? 0) + Math.round(1000 * amount));
+	}
+	return [...thousandths].filter(([, sum]) => sum).map(([currency, sum]) => ({ currency, amount: sum / 1000 }));
+}
+
 /** What the listed links lack to the total: clicks on deleted ones, and orders that came without a link. */
-export function restOf(r: Results): { people: number; orders: number } {
+export function restOf(r: Results): { people: number; orders: number; values: Schemas['Value'][] } {
+	const listed = (r.links ?? []).flatMap((link) => link.values ?? []);
+	const values = sumOfValues([...(r.now.values ?? []), ...listed.map((v) => ({ ...v, amount: -v.amount }))]);
 	const rest = (of: 'people' | 'orders') =>
 		Math.max(0, r.now[of] - (r.links ?? []).reduce((sum, l) => sum + l[of], 0));
-	return { people: rest('people'), orders: rest('orders') };
+	return { people: rest('people'), orders: rest('orders'), values };
+}
+
+/** Whether a list is contradicted by the filter. A click has one source, so choosing a poster leaves no group. */
+export function isFilteredOut(list: List, chosenSources: string[]): boolean {
+	const hasChosen = (list.values ?? []).some((portion) => chosenSources.includes(portion.value));
+	return list.by === 'source' && chosenSources.length > 0 && !hasChosen;
+}
+
+/** Whether a list tells the reader anything that the page does not say anyway. */
+export function isInformative(list: List, days: number): boolean {
+	const portions = list.values ?? [];
+	if (!portions.some((portion) => portion.value !== '-')) {
+		return false;
+	}
+	if (list.by === 'weekday') {
+		return days >= 14 && portions.length > 1; // With fewer, it repeats the chart of the days.
+	}
+	return portions.length > 1 || !['country', 'os', 'device', 'language'].includes(list.by);
 }

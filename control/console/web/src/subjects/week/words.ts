@@ -28,7 +28,7 @@ export const weekWords = words({
 		slug: 'Custom ending',
 		tags: 'Which groups is it for?',
 		tagsHow:
-			'Enter a tag of their live codes. Today then lists these groups first. Without a tag, it is for all groups. Campaigns that include links with the tag also count this schedule’s link.',
+			'Enter a tag of their dynamic QR codes. Today then lists these groups first. Without a tag, it is for all groups. Campaigns that include links with the tag also count this schedule’s link.',
 		entry: 'Title',
 		when: 'When',
 		weekly: 'Every week',

@@ -91,6 +91,14 @@
 		form?.querySelector<HTMLElement>('textarea, input')?.focus({ preventScroll: true });
 	}
 
+	// Results send people here to change a destination that is gone.
+	$effect(() => {
+		if (form && route.query.has('edit')) {
+			route.set({ edit: '' });
+			toForm();
+		}
+	});
+
 	async function set(state: 'active' | 'paused') {
 		const { data, error } = await settle(
 			api.PATCH('/v1/links/{domain}/{slug}', {
@@ -184,7 +192,9 @@
 	{#if saveTemplate}<SaveTemplate {link} onclose={() => (saveTemplate = false)} />{/if}
 	<div class="link">
 		<div class="left">
-			{#if session.may('get-results')}<div><Figures {of} {marks} onread={() => (counted = true)} /></div>{/if}
+			{#if session.may('get-results')}<div>
+					<Figures {of} {marks} onchange={read} onread={() => (counted = true)} />
+				</div>{/if}
 			{#if counted && !example.shown}<VisitorViews {link} />{/if}
 		</div>
 		<aside>

@@ -51,7 +51,7 @@ export const peopleWords = words({
 				editor: ['Edit all links and groups', 'Sees all of them and their clicks'],
 				member: [
 					'Edit their own links, and groups or links you share',
-					'Right for most colleagues. Below, choose a live code or a space to share',
+					'Right for most colleagues. Below, choose a dynamic QR code or a space to share',
 				],
 				creator: ['Only create links', 'Sees only their own links, without clicks'],
 				viewer: ['Only view links and groups', 'Sees all of them and their clicks'],
@@ -80,7 +80,7 @@ export const peopleWords = words({
 			add: 'Add another role',
 			drop: 'Remove this role',
 			saved: 'Saved',
-			code: (title: string) => `${title} (live code)`,
+			code: (title: string) => `${title} (dynamic QR code)`,
 		},
 		leave: {
 			title: (name: string) => `Remove ${name}?`,

@@ -1,8 +1,7 @@
 <script lang="ts">
 	import type { Schemas } from '../../../api/client';
 	import Button from '../../../parts/Button.svelte';
-	import { listsOf, unplacedIn, type Figure, type List } from '../lists';
-	import { noValue } from '../names';
+	import { isFilteredOut, isInformative, listsOf, unplacedIn, type Figure, type List } from '../lists';
 	import { resultsWords as w } from '../words';
 	import Breakdown from './Breakdown.svelte';
 	import Heading from './Heading.svelte';
@@ -21,8 +20,10 @@
 	}
 	let { results, filter, filtered, choose, showsOrders, showsValues, showsBots, wide }: Props = $props();
 
-	/** The other properties are shown on request. */
-	const mainProperties = ['os', 'platform', 'country', 'region', 'source', 'referrer', 'weekday', 'bot'];
+	/** These are shown first, in this order. The other properties are shown on request. */
+	const mainProperties = ['source', 'utm_source', 'utm_medium', 'platform', 'country', 'region', 'referrer', 'bot'];
+	const rankOf = (list: List): number =>
+		mainProperties.includes(list.by) ? mainProperties.indexOf(list.by) : mainProperties.length;
 
 	let showsAllProperties = $state(false);
 	let chosenFigure: Figure = $state('people');
@@ -31,21 +32,24 @@
 	const figure = $derived(showsOrders ? chosenFigure : 'people');
 	const figures = $derived(w().measures.filter(([name]) => showsValues || (name !== 'value' && name !== 'perClick')));
 	const unplacedOrders = $derived(unplacedIn(results));
-	const lists = $derived(listsOf(results, filtered).filter(isInformative));
+	const lists = $derived(
+		listsOf(results, filtered)
+			.filter(isShown)
+			.sort((a, b) => rankOf(a) - rankOf(b)),
+	);
 	const shownLists = $derived(
 		lists.filter((list) => showsAllProperties || mainProperties.includes(list.by) || filter[list.by]?.length),
 	);
 
-	function isInformative(list: List): boolean {
-		const portions = list.values ?? [];
-		if (list.by === 'bot' && !showsBots) {
-			return false;
+	function isShown(list: List): boolean {
+		if (list.by === 'bot') {
+			return showsBots && !!list.values?.length;
 		}
-		if (list.by === 'country' && portions.length < 2) {
-			return false;
+		if (filter[list.by]?.length) {
+			return !isFilteredOut(list, filter.source ?? []);
 		}
 		// Clicks without a platform came from a plain browser, which is worth knowing.
-		return portions.some((portion) => portion.value !== noValue || list.by === 'platform');
+		return (list.by === 'platform' && !!list.values?.length) || isInformative(list, results.days?.length ?? 0);
 	}
 </script>
 
@@ -62,7 +66,7 @@
 			{/if}
 		</Heading>
 		{#if figure !== 'people' && unplacedOrders > 0}
-			<p class="second soft">{w().unplaced(unplacedOrders, figure === 'orders' || figure === 'rate')}</p>
+			<p class="second soft">{w().unplaced(unplacedOrders)}</p>
 		{/if}
 		{#each shownLists as list (list.of)}
 			<Breakdown

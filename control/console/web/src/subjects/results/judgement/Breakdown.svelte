@@ -40,6 +40,8 @@
 		}
 		return list.of === 'source' ? 15 : 5;
 	});
+	/** UTM parameters belong to links and not to clicks, so clicks cannot be filtered by them. */
+	const isFilterable = $derived(!['bot', 'utm_source', 'utm_medium'].includes(list.by));
 	const folded = $derived(portions.slice(rowLimit));
 	const largest = $derived(portions[0] ? size(portions[0]) : 0);
 	const allClicks = $derived(clicksWithOthers(portions));
@@ -55,7 +57,7 @@
 				<Bar size={size(portion)} {largest} />
 				<button
 					type="button"
-					disabled={!choose || list.by === 'bot'}
+					disabled={!choose || !isFilterable}
 					aria-pressed={choose ? chosen : undefined}
 					onclick={() => choose?.(list.by, portion.value)}
 				>

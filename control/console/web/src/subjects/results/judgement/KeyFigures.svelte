@@ -23,22 +23,24 @@
 	const { now, before } = $derived(results);
 	const period = $derived(earlierPeriod(results));
 	const visitorsTitle = $derived(results.days?.length === 1 ? w().visitors : w().average);
+	const refunds = $derived(results.refunds?.full || results.refunds?.partial ? results.refunds : undefined);
 	/** Only campaigns and links have this: among the orders of everything, many came from no click. */
 	const clickValue = $derived(results.name || singleLink ? valuePerClick(now) : undefined);
 </script>
 
-{#snippet compared(title: string, count: number, countBefore = 0, unconfirmed = 0)}
+{#snippet compared(title: string, count: number, countBefore = 0, unconfirmed = 0, estimated = false)}
 	{@const change = growth(count, countBefore)}
 	{@const earlier = countBefore ? labelled(period, number(countBefore)) : ''}
 	<div>
 		<dt>{title}</dt>
-		<dd>{number(count)}</dd>
+		<dd>{estimated ? '≈' : ''}{number(count)}</dd>
 		<dd class="second">
 			{#if change}
 				<b class:up={change > 0}>{change > 0 ? '+' : ''}{percent(change)}</b> ·
 			{/if}
 			{earlier}
 		</dd>
+		{#if estimated}<dd class="second">{w().estimate}</dd>{/if}
 		{#if unconfirmed}
 			<dd class="second">
 				{#if connect}
@@ -66,6 +68,10 @@
 			{@const earlier = before.values?.length ? labelled(period, all(before.values)) : ''}
 			{@render explained(w().value, all(now.values), earlier)}
 		{/if}
+		{#if refunds}
+			{@const figure = showsValues ? all(refunds.values) : number(refunds.full + refunds.partial)}
+			{@render explained(w().refunded, figure, w().refundedHow(refunds.full), true)}
+		{/if}
 		{#if clickValue}
 			<div>
 				<dt>{w().perClick}</dt>
@@ -79,7 +85,7 @@
 			{@render explained(visitorsTitle, number(now.visitors), w().hints.visitors_hidden?.[0], true)}
 		{/if}
 	{:else if now.visitors || !now.people}
-		{@render compared(visitorsTitle, now.visitors ?? 0, before.visitors)}
+		{@render compared(visitorsTitle, now.visitors ?? 0, before.visitors, 0, now.visitors_estimated)}
 	{/if}
 	{#if connect && (showsOrders || !results.goal)}
 		<div>
@@ -93,20 +99,13 @@
 	{#if results.minutes_to_order !== undefined}
 		{@render explained(w().delay, w().minutes(results.minutes_to_order), w().half)}
 	{/if}
-	{#if !shared}
-		<div class="end">
-			<dt>{w().bots}</dt>
-			<dd class="soft">{number(now.bots)}</dd>
-			{#if now.bots}
-				<dd class="second">
-					<button type="button" class="touch" aria-pressed={showsBots} onclick={ontogglebots}>
-						{w().whichBots}
-					</button>
-				</dd>
-			{/if}
-		</div>
-	{/if}
 </dl>
+{#if !shared && now.bots}
+	<p class="bots second soft">
+		{labelled(w().bots, number(now.bots))}
+		<button type="button" class="touch" aria-pressed={showsBots} onclick={ontogglebots}>{w().whichBots}</button>
+	</p>
+{/if}
 
 <style>
 	.keys {
@@ -122,8 +121,8 @@
 	div {
 		max-width: 10.5rem;
 	}
-	.end {
-		margin-left: auto;
+	.bots {
+		margin-top: 0.375rem;
 	}
 	button {
 		min-height: 1.5rem;
@@ -143,12 +142,9 @@
 		dd:not(.second) {
 			font: var(--page);
 		}
-		.end {
-			margin-left: 0;
-		}
 	}
 	@media print {
-		.end {
+		.bots {
 			display: none;
 		}
 	}

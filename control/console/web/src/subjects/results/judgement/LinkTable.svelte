@@ -4,7 +4,7 @@
 	import Icon from '../../../parts/Icon.svelte';
 	import { day, escapeControls, number } from '../../../text/format';
 	import { all } from '../../../text/money';
-	import { restOf, sizeOf, type Figure } from '../lists';
+	import { restOf, sizeOf, sumOfValues, type Figure } from '../lists';
 	import { resultsWords as w } from '../words';
 	import Bar from './Bar.svelte';
 	import { dash, figureText, orderRate } from './figures';
@@ -60,6 +60,7 @@
 			links: ofKind.length,
 			people: ofKind.reduce((sum, link) => sum + link.people, 0),
 			orders: ofKind.reduce((sum, link) => sum + link.orders, 0),
+			values: sumOfValues(ofKind.flatMap((link) => link.values ?? [])),
 		};
 	}
 
@@ -172,7 +173,7 @@
 				{#if rest.orders}
 					<tr class="soft">
 						<th class="rest">{w().noLink}</th>
-						{@render cells({ orders: number(rest.orders) })}
+						{@render cells({ orders: number(rest.orders), value: all(rest.values) })}
 					</tr>
 				{/if}
 			</tbody>
@@ -183,7 +184,7 @@
 							<th>{w().kinds[sum.kind]} ({number(sum.links)})</th>
 							{@render cells({
 								orders: number(sum.orders),
-								value: '',
+								value: all(sum.values),
 								people: number(sum.people),
 								rate: orderRate(sum.orders, sum.people),
 							})}

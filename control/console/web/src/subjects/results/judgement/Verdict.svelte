@@ -15,10 +15,12 @@
 	let { results, filtered, shared }: Props = $props();
 
 	const goal = $derived(results.goal);
+	/** The other figures are about less, or more, than what the goal counts. */
+	const isPart = $derived(filtered || (!results.starts && results.from !== results.first_day));
 
 	/** How much of the progress is due to the clicks that the filter leaves. */
 	const filteredPart = $derived.by(() => {
-		if (!filtered || !goal) {
+		if (!filtered || !goal || goal.of === 'members') {
 			return undefined;
 		}
 		return goal.of === 'orders' ? results.now.orders : results.now.people;
@@ -53,6 +55,7 @@
 	{#if goal}
 		<p class="soft">
 			{sentences(
+				isPart && w().wholeGoal,
 				w().soFar(goal),
 				!goal.on && !!goal.early && !results.starts && w().tooEarly,
 				!goal.on && !!goal.daily && w().needs(goal.daily, goal.of),

@@ -13,7 +13,8 @@ export const dash = '–';
 
 /** The name of the period that the results are compared with. */
 export function earlierPeriod(results: Schemas['Results']): string {
-	return results.compared || w().daysBefore(results.days?.length ?? 0);
+	const days = results.days?.length ?? 0;
+	return results.compared || (days === 1 && results.up_to_hour ? w().yesterdaySoFar : w().daysBefore(days));
 }
 
 /** The relative change. It is undefined where the periods are too different to compare: nobody says 2,720%. */
