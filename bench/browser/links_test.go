@@ -84,7 +84,7 @@ func manage(t *testing.T, s *system, p *page) {
 		t.Errorf("it is %v", state())
 	}
 	if !p.narrow { // another notification keeps the undo button
-		p.click("the page's menu", `document.querySelector('main header .menu button')`)
+		p.openMenu()
 		p.press("Copy as command|复制成命令行命令")
 		p.sees("Copied|已复制")
 	}
@@ -136,7 +136,7 @@ func mend(t *testing.T, s *system, p *page) {
 	p.press("Undo|撤回")
 	p.await("the version before", `suodi.field('Leads to|目标网址').value.endsWith('/2720')`)
 	if p.narrow {
-		p.press("More|更多")
+		p.openMenu()
 	}
 	p.press("QR code|二维码")
 	p.await("the picture", `document.querySelector('dialog img')?.naturalWidth > 100`)
@@ -146,7 +146,7 @@ func mend(t *testing.T, s *system, p *page) {
 	p.press("north gate")
 	p.goTo("/links/127.0.0.1/" + slug)
 	if p.narrow {
-		p.press("More|更多")
+		p.openMenu()
 	}
 	p.press("QR code|二维码")
 	p.press("north gate")

@@ -228,7 +228,7 @@ func operate(t *testing.T, _ *system, p *page) {
 	p.holds("settings-" + p.name)
 	for _, part := range []string{"webhooks", "blocklists", "templates"} {
 		p.goTo("/settings/" + part)
-		p.press("Add a webhook|添加通知|Add a block list|添加黑名单|Add a template|添加常用设置")
+		p.press("Add a webhook|添加通知|Add a block list|添加黑名单|Add a link template|添加常用设置")
 		p.holds(part + "-" + p.name)
 	}
 

@@ -314,6 +314,12 @@ func (p *page) pressWhile(names string, do func()) {
 	p.run(chromedp.MouseEvent(chromedp.MouseReleased, at[0], at[1], chromedp.ButtonLeft, chromedp.ClickCount(1)))
 }
 
+// openMenu opens the menu in the page's header. The tab bar has a button of the same name, and is there sooner.
+func (p *page) openMenu() {
+	p.t.Helper()
+	p.click("the page's menu", `document.querySelector('main header .menu button')`)
+}
+
 // submit submits the form of the open dialog.
 func (p *page) submit() {
 	p.t.Helper()

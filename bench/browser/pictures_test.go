@@ -35,6 +35,9 @@ func TestBrowserPictures(t *testing.T) {
 			keep := func(name string) { p.keep(filepath.Join(folder, name+"-"+language+".webp")) }
 			p.signIn(token)
 
+			if language == "en" {
+				p.press("Ask visitors to use a browser")
+			}
 			p.press("WeChat|微信")
 			p.press("Instagram|QQ")
 			p.fill("URL|网址", newest[0].URL)

@@ -47,8 +47,12 @@ func everyKind(t *testing.T, s *system, p *page) {
 		// change leads a link to newAddress, and returns what it was told.
 		change func(s *system, p *page, slug string) string
 	}{
-		{"form", changeInForm}, {"bulk", changeInBulk}, {"api", changeByAPI}, {"command", changeByCommand},
-		{"table", changeByTable}, {"export", changeByExport},
+		{"form", changeInForm},
+		{"bulk", changeInBulk},
+		{"api", changeByAPI},
+		{"command", changeByCommand},
+		{"table", changeByTable},
+		{"export", changeByExport},
 	} {
 		for _, kind := range linkKinds {
 			slug := way.name + "-" + kind.name

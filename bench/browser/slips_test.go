@@ -143,7 +143,7 @@ func wrongLogo(t *testing.T, p *page) {
 		t.Fatal(err)
 	}
 	p.goTo("/links/127.0.0.1/autumn")
-	p.press("More")
+	p.openMenu()
 	p.press("QR code")
 	p.await("a field for a file", `document.querySelector('dialog[open] input[type=file]')`)
 	p.pick("dialog[open] input[type=file]", file)
@@ -185,7 +185,7 @@ func lostAnswer(t *testing.T, s *system, p *page, line *line) {
 	at := "/links/127.0.0.1/lost"
 	do := func(what string) {
 		p.await("the link's page", `document.querySelector('[data-bar]')`)
-		p.press("More")
+		p.openMenu()
 		p.press(what)
 	}
 	p.goTo(at)

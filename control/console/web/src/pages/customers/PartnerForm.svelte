@@ -6,6 +6,7 @@
 	import { ifMatch, isTaken } from '../../api/version';
 	import { toWrong } from '../../app/focus';
 	import { spaces } from '../../catalog/spaces.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -106,6 +107,14 @@
 </script>
 
 <Dialog open title={old ? w().edit : w().add} onclose={() => done()}>
+	<!-- A partner's phone number and account are not stored in the browser. -->
+	<Draft
+		name="partner {old?.name ?? ''}"
+		bind:values={
+			() => ({ title: fields.title, share: fields.share, window: fields.window, hold: fields.hold }),
+			(draft) => Object.assign(fields, draft)
+		}
+	/>
 	<Field label={w().name} bind:value={fields.title} required />
 	{#if !old}
 		<Field

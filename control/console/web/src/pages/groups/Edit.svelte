@@ -3,6 +3,7 @@
 	import { api, onceKey, type Link } from '../../api/client';
 	import { fieldError, errorMessage, statusOf } from '../../api/problem';
 	import { settle } from '../../api/settle';
+	import Draft from '../../parts/Draft.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
@@ -30,6 +31,7 @@
 	/** The version that someone else saved meanwhile. */
 	let theirs: Link | undefined = $state.raw();
 	let busy = $state(false);
+	let unsent: { saved: () => void } | undefined = $state.raw();
 	let error: unknown = $state.raw();
 	let added = 0;
 
@@ -78,6 +80,7 @@
 		busy = false;
 		error = wrong;
 		if (data) {
+			unsent?.saved();
 			ondone(data);
 		}
 	}
@@ -122,6 +125,7 @@
 {:else}
 	{@const slots = form.slots}
 	<form onsubmit={save}>
+		<Draft bind:this={unsent} name="live code {base.id}" bind:values={form} />
 		<h2>{w().editOf(escapeControls(nameOf(code)))}</h2>
 		<Field
 			label={w().name}
@@ -213,7 +217,15 @@
 			{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 			<div class="ways">
 				<Button kind="main" type="submit" {busy}>{common().save}</Button>
-				<Button kind="bare" onclick={() => ondone()}>{common().cancel}</Button>
+				<Button
+					kind="bare"
+					onclick={() => {
+						unsent?.saved();
+						ondone();
+					}}
+				>
+					{common().cancel}
+				</Button>
 			</div>
 		{/if}
 	</form>

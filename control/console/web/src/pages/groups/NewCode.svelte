@@ -5,6 +5,7 @@
 	import { route } from '../../app/route.svelte';
 	import { toasts } from '../../app/toast.svelte';
 	import { describe, meaningOf } from '../../catalog/meaning';
+	import Draft from '../../parts/Draft.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
@@ -46,6 +47,7 @@
 	let fallback = $state('');
 	let slug = $state('');
 	let busy = $state(false);
+	let unsent: { saved: () => void } | undefined = $state.raw();
 	let error: unknown = $state.raw();
 
 	const names = $derived(
@@ -82,6 +84,7 @@
 		error = wrong;
 		if (data) {
 			const waits = data.slots?.find((slot) => !slot.url);
+			unsent?.saved();
 			toasts.show(w().created);
 			if (waits) {
 				route.go(slotPath(data, waits) + (route.query.has('invite') ? '?invite' : ''));
@@ -93,6 +96,14 @@
 </script>
 
 <form onsubmit={create}>
+	<Draft
+		bind:this={unsent}
+		name="live code"
+		bind:values={
+			() => ({ title, typed, daily, fallback, slug }),
+			(draft) => ({ title, typed, daily, fallback, slug } = draft)
+		}
+	/>
 	{#if given}
 		{@const taken = codes.flatMap((code) => code.slots ?? []).find((slot) => slot.url === given)}
 		<Note title={describe(meaning)}>{taken ? replaceWords().used(taken.name ?? '') : w().given}</Note>
@@ -140,7 +151,15 @@
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	<div class="ways">
 		<Button kind="main" type="submit" {busy}>{w().create}</Button>
-		<Button kind="bare" onclick={ondone}>{common().cancel}</Button>
+		<Button
+			kind="bare"
+			onclick={() => {
+				unsent?.saved();
+				ondone();
+			}}
+		>
+			{common().cancel}
+		</Button>
 	</div>
 </form>
 

@@ -19,7 +19,8 @@
 	{#if !past && unreached}
 		<Note title={w().unreached(job.reaches_nobody ?? 0, job.reaches_some ?? 0)}>
 			{#each (job.warnings ?? []).slice(0, shownWarnings) as warning (warning.link)}
-				{escapeControls(warning.link)} · {fieldName(warning.field)} {warning.text}<br />
+				{escapeControls(warning.link)} · {warning.field === 'url' ? w().newURL : fieldName(warning.field)}
+				{warning.text}<br />
 			{/each}
 			{#if unreached > shownWarnings}{w().andMore(unreached - shownWarnings)}{/if}
 		</Note>

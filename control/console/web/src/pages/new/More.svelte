@@ -58,7 +58,10 @@
 			</button>
 		{/each}
 	</div>
-	<p><a class="way" href="/new/page">{w().page}</a></p>
+	<p>
+		<a class="way" href="/new/page">{w().page}</a>
+		{#if session.may('create-live-code')}<a class="way" href="/groups?new">{w().group}</a>{/if}
+	</p>
 	{#if m.open.length}
 		<Lazy within load={() => import('./MoreFields.svelte')} {form} {places} {wrong} />
 	{/if}
@@ -66,6 +69,9 @@
 
 <style>
 	p {
+		display: flex;
+		flex-wrap: wrap;
+		gap: 0.75rem 1.5rem;
 		margin-top: 0.75rem;
 	}
 	section {

@@ -4,6 +4,7 @@
 	import { settle } from '../../api/settle';
 	import { ifMatch, isTaken } from '../../api/version';
 	import Suggestions from '../../catalog/Suggestions.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -83,6 +84,13 @@
 
 <Dialog open title={old ? w().edit : w().create} onclose={() => done()}>
 	<form {id} onsubmit={save}>
+		<Draft
+			name="campaign {old?.name ?? of}"
+			bind:values={
+				() => ({ title, tag, start, end, goal, target, compare }),
+				(draft) => ({ title, tag, start, end, goal, target, compare } = draft)
+			}
+		/>
 		<Field label={w().form.name} bind:value={title} required />
 		<Field
 			label={w().form.tag}

@@ -5,6 +5,7 @@
 	import { ifMatch, isTaken } from '../../api/version';
 	import { route } from '../../app/route.svelte';
 	import { toasts } from '../../app/toast.svelte';
+	import Draft from '../../parts/Draft.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -161,6 +162,11 @@
 {#if edited !== undefined}
 	{@const hook = edited}
 	<Dialog open title={hook?.name ?? w().webhooks.add} wide onclose={() => (edited = undefined)}>
+		<!-- The address of a chat's robot is a secret, too. -->
+		<Draft
+			name="webhook {hook?.name ?? ''}"
+			bind:values={() => ({ name, format, events }), (draft) => ({ name, format, events } = draft)}
+		/>
 		{#if !hook}<Field
 				label={w().name}
 				bind:value={name}

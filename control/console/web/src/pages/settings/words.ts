@@ -141,7 +141,7 @@ export const settingsWords = words({
 			removeHow: 'Links blocked by this list will open again.',
 		},
 		templates: {
-			add: 'Add a template',
+			add: 'Add a link template',
 			none: 'No link templates yet',
 			noneHow: 'A link template fills in some of the fields of new links.',
 			how: 'Links created from this template start with these values.',

@@ -5,6 +5,8 @@
 	import { settle } from '../../api/settle';
 	import { toWrong } from '../../app/focus';
 	import { toasts } from '../../app/toast.svelte';
+	import Draft from '../../parts/Draft.svelte';
+	import FileButton from '../../parts/FileButton.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Fold from '../../parts/Fold.svelte';
@@ -62,6 +64,7 @@
 	/** The version that someone else saved meanwhile. */
 	let theirs: Link | undefined = $state.raw();
 	let busy = $state(false);
+	let unsent: { saved: () => void } | undefined = $state.raw();
 	let error: unknown = $state.raw();
 
 	async function read(): Promise<Link | undefined> {
@@ -131,6 +134,7 @@
 			// the week is stored, but not all of its pictures
 			[path, base] = [{ domain: now.domain, slug: now.slug }, now];
 		} else if (now) {
+			unsent?.saved();
 			toasts.show(w().saved);
 			ondone(true);
 		} else {
@@ -156,12 +160,21 @@
 	function toggle(e: FormEntry, day: string) {
 		e.days = weekdays.filter((d) => (d === day) !== e.days.includes(d));
 	}
+
+	/** What a draft keeps: not files, which it cannot, nor which entries are unfolded. */
+	const typedValues = () => ({ title, gap, slug, entries: entries.map(({ file: _, open: __, ...typed }) => typed) });
+
+	function restore(draft: ReturnType<typeof typedValues>): void {
+		({ title, gap, slug } = draft);
+		entries = draft.entries.map((entry) => ({ ...entry, open: false }));
+	}
 </script>
 
 {#if path && !base}
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note><Button onclick={begin}>{common().again}</Button>{/if}
 {:else}
 	<form onsubmit={save}>
+		<Draft bind:this={unsent} name="week {base?.id ?? ''}" bind:values={typedValues, restore} />
 		<datalist id="codes">
 			{#each codes as code (code.short_url)}<option value={code.short_url}>{nameOf(code)}</option>{/each}
 		</datalist>
@@ -237,14 +250,12 @@
 					maxlength={500}
 					error={wrong('.text')}
 				/>
-				<label>
-					{w().picture}
-					<input
-						type="file"
-						accept="image/png,image/jpeg,image/gif,image/webp"
-						onchange={(event) => (e.file = event.currentTarget.files?.[0])}
-					/>
-				</label>
+				<FileButton
+					label={w().picture}
+					accept="image/png,image/jpeg,image/gif,image/webp"
+					chosen={e.file?.name}
+					onfile={(file) => (e.file = file)}
+				/>
 				{#if path && e.picture && e.file === undefined}
 					{#await readPicture(path, e) then picture}
 						{#if picture}
@@ -273,7 +284,15 @@
 			{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 			<div class="ways">
 				<Button kind="main" type="submit" {busy}>{path ? common().save : w().create}</Button>
-				<Button kind="bare" onclick={() => ondone()}>{common().cancel}</Button>
+				<Button
+					kind="bare"
+					onclick={() => {
+						unsent?.saved();
+						ondone();
+					}}
+				>
+					{common().cancel}
+				</Button>
 			</div>
 		{/if}
 	</form>

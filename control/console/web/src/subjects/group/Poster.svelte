@@ -5,6 +5,7 @@
 	import { keep, recall } from '../../app/draft';
 	import { pdf, saved, type Sheet } from '../../app/files';
 	import { onlyHere, withoutScheme } from '../../catalog/catalog.svelte';
+	import FileButton from '../../parts/FileButton.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Field from '../../parts/Field.svelte';
@@ -103,14 +104,12 @@
 			<Field label={w().how} lines bind:value={poster.scan} />
 			<Field label={w().foot} optional bind:value={poster.foot} />
 			<label>{w().color} <input type="color" bind:value={poster.color} /></label>
-			<label>
-				{w().picture}
-				<input
-					type="file"
-					accept="image/png,image/jpeg,image/webp"
-					onchange={(event) => (photo = event.currentTarget.files?.[0])}
-				/>
-			</label>
+			<FileButton
+				label={w().picture}
+				accept="image/png,image/jpeg,image/webp"
+				chosen={photo?.name}
+				onfile={(file) => (photo = file)}
+			/>
 		</div>
 	</div>
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}

@@ -250,7 +250,7 @@ export const groupWords = words({
 		manage: '群的类别',
 		manageHow: '可以改成自己的叫法，也可以添加。',
 		kindTaken: (name: string) =>
-			`链接模板 ${name} 不是群类别，没有改动它。要在这里用这个名字，请先在设置的“模板”里删除它。`,
+			`常用设置 ${name} 不是群类别，没有改动它。要在这里用这个名字，请先在设置的“常用设置”里删除它。`,
 		newKind: '新类别',
 		newKindName: '类别名称',
 		hours: '几小时后关闭',

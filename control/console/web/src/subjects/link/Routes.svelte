@@ -3,7 +3,7 @@
 	import Button from '../../parts/Button.svelte';
 	import Icon from '../../parts/Icon.svelte';
 	import Menu from '../../parts/Menu.svelte';
-	import type { Route } from './edit';
+	import { emptyRoute, type Route } from './edit';
 	import { conditions } from './route';
 	import { linkWords as w } from './words';
 
@@ -70,7 +70,7 @@
 		</div>
 	{/each}
 	<span class="add">
-		<Button kind="bare" icon="plus" onclick={() => (value = [...value, { when: { platforms: [] }, to: '' }])}>
+		<Button kind="bare" icon="plus" onclick={() => (value = [...value, emptyRoute()])}>
 			{value.length ? w().addRoute : w().routes}
 		</Button>
 	</span>

@@ -2,7 +2,7 @@
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import { percent } from '../../text/format';
-	import type { Share } from './edit';
+	import { firstShares, type Share } from './edit';
 	import { linkWords as w } from './words';
 
 	/** Destinations among which visitors are distributed by share; none: all go to the link's own. */
@@ -20,13 +20,7 @@
 	function change(i: number, share: Partial<Share>) {
 		value = value.map((old, at) => (at === i ? { ...old, ...share } : old));
 	}
-	const add = () =>
-		(value = value.length
-			? [...value, { url: '', weight: 1 }]
-			: [
-					{ url: own, weight: 1 },
-					{ url: '', weight: 1 },
-				]);
+	const add = () => (value = value.length ? [...value, { url: '', weight: 1 }] : firstShares(own));
 
 	function remove(index: number): void {
 		const others = value.filter((_, at) => at !== index);

@@ -34,6 +34,14 @@ export interface Values extends Texts {
 }
 export type Field = keyof Values;
 
+/** A split as it begins: half of the visitors stay with the link's URL. */
+export const firstShares = (url: string): Share[] => [
+	{ url, weight: 1 },
+	{ url: '', weight: 1 },
+];
+
+export const emptyRoute = (): Route => ({ when: { platforms: [] }, to: '' });
+
 const dots = '••••••••';
 
 export const valuesOf = (link: Link): Values => ({

@@ -136,11 +136,14 @@ export const linksWords = words({
 		changes: (n: number) => (n === 1 ? '1 link will change' : `${number(n)} links will change`),
 		unreached: (nobody: number, some: number) =>
 			[
-				nobody && `No visitor of ${nobody === 1 ? '1 link' : `${number(nobody)} links`} will notice.`,
-				some && `Only some visitors of ${some === 1 ? '1 link' : `${number(some)} links`} will notice.`,
+				nobody &&
+					`For ${nobody === 1 ? '1 link' : `${number(nobody)} links`}, visitors still go where they did.`,
+				some &&
+					`For ${some === 1 ? '1 link' : `${number(some)} links`}, some visitors still go where they did.`,
 			]
 				.filter(Boolean)
 				.join(' '),
+		newURL: 'The new URL',
 		nothing: 'There is nothing to change: all of these links are already set this way.',
 		andMore: (n: number) => `and ${number(n)} more`,
 		cannot: (n: number) => `${number(n)} cannot be changed this way`,
@@ -294,6 +297,7 @@ export const linksWords = words({
 		unreached: (nobody: number, some: number) =>
 			(nobody ? `其中 ${number(nobody)} 条对访客不生效。` : '') +
 			(some ? `${number(some)} 条只对部分访客生效。` : ''),
+		newURL: '新网址',
 		nothing: '不用改，已经都是这样。',
 		andMore: (n: number) => `还有 ${number(n)} 条`,
 		cannot: (n: number) => `${number(n)} 条不能这样改`,

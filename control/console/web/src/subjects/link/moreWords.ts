@@ -5,6 +5,7 @@ import { words } from '../../text/language.svelte';
 export const moreWords = words({
 	en: {
 		more: 'More',
+		group: 'Make a QR code for chat groups',
 		page: 'Make a page with several links',
 		names: {
 			template: 'Link template',
@@ -46,6 +47,7 @@ export const moreWords = words({
 	},
 	zh: {
 		more: '更多',
+		group: '做一个群活码',
 		page: '做一个放多条链接的页面',
 		names: {
 			template: '常用设置',

@@ -4,6 +4,7 @@
 	import { copy } from '../../app/clipboard';
 	import { download, inWeChat } from '../../app/download.svelte';
 	import { session } from '../../app/session.svelte';
+	import FileButton from '../../parts/FileButton.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Icon from '../../parts/Icon.svelte';
@@ -132,14 +133,12 @@
 	</p>
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#if week.whole && session.may('put-week-picture')}
-		<label>
-			{linked ? weekWords().own : weekWords().picture}<input
-				type="file"
-				accept="image/png,image/jpeg,image/gif,image/webp"
-				disabled={busy}
-				onchange={(event) => void keep(event.currentTarget.files?.[0])}
-			/>
-		</label>
+		<FileButton
+			label={linked ? weekWords().own : weekWords().picture}
+			accept="image/png,image/jpeg,image/gif,image/webp"
+			disabled={busy}
+			onfile={keep}
+		/>
 		{#if own}<div>
 				<Button kind="bare" icon="trash" {busy} onclick={remove}>{weekWords().removeOwn}</Button>
 			</div>{/if}

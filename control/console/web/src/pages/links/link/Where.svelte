@@ -1,10 +1,11 @@
 <script lang="ts">
 	import type { Link } from '../../../api/client';
 	import { linkPath } from '../../../app/route.svelte';
-	import Button from '../../../parts/Button.svelte';
 	import Field from '../../../parts/Field.svelte';
+	import Icon from '../../../parts/Icon.svelte';
+	import Menu from '../../../parts/Menu.svelte';
 	import Note from '../../../parts/Note.svelte';
-	import type { Share, Values } from '../../../subjects/link/edit';
+	import { emptyRoute, firstShares, type Share, type Values } from '../../../subjects/link/edit';
 	import { fieldName } from '../../../subjects/link/fields';
 	import Routes from '../../../subjects/link/Routes.svelte';
 	import Shares from '../../../subjects/link/Shares.svelte';
@@ -98,15 +99,15 @@
 		{@const titles = scheduled.map((entry) => entry.title)}
 		{@render others(w().week, titles, '/groups/week', w().editWeek)}
 	{/if}
-	{#if redirects}
+	{#if values.split.length}
 		<Shares
 			bind:value={() => values.split, setSplit}
 			own={values.url}
 			{error}
 			onend={(url) => (values.url = url)}
 		/>
-		<Routes bind:value={values.routes} {error} />
 	{/if}
+	{#if values.routes.length}<Routes bind:value={values.routes} {error} />{/if}
 	{#if hasApps || addingApps}
 		<Field
 			label={w().ios}
@@ -114,6 +115,7 @@
 			bind:value={values.deep_links.ios}
 			help={w().iosHow}
 			error={error('deep_links.ios')}
+			oninput={() => (addingApps = true)}
 		/>
 		<Field
 			label={w().package}
@@ -137,13 +139,21 @@
 			/>
 		{/if}
 		{#if appsUnused}<Note title={w().appsUnused}>{w().appsUnusedHow}</Note>{/if}
-	{:else if redirects}
-		<span class="add">
-			<Button kind="bare" icon="plus" onclick={() => (addingApps = true)}>{w().addApps}</Button>
-		</span>
 	{/if}
-	{#if redirects && !link.week}
-		<span class="add"><Button kind="bare" icon="list" href={pagePath}>{linkWords().makePage}</Button></span>
+	{#if redirects}
+		<span class="add">
+			<Menu label={w().otherWays} side="left">
+				{#snippet face()}<Icon name="plus" />{w().otherWays}{/snippet}
+				{#if !values.split.length}
+					<button type="button" onclick={() => (values.split = firstShares(values.url))}>
+						{linkWords().addShare}
+					</button>
+				{/if}
+				<button type="button" onclick={() => values.routes.push(emptyRoute())}>{linkWords().routes}</button>
+				{#if !hasApps}<button type="button" onclick={() => (addingApps = true)}>{w().addApps}</button>{/if}
+				{#if !link.week}<a href={pagePath}>{linkWords().makePage}</a>{/if}
+			</Menu>
+		</span>
 	{/if}
 </section>
 
@@ -152,14 +162,13 @@
 		display: grid;
 		grid-template-columns: minmax(0, 1fr);
 		gap: 0.5rem;
-		padding-bottom: 0.75rem;
-		border-bottom: 1px solid var(--line);
 	}
 	h3 {
 		font: inherit;
 		font-weight: 650;
 	}
 	.add {
+		justify-self: start;
 		margin-inline-start: -0.625rem;
 	}
 </style>

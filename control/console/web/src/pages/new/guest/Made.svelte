@@ -25,7 +25,11 @@
 <section aria-live="polite">
 	<img src={link.qr_code} alt="{w().code}: {short}" width="176" height="176" />
 	{#if inWeChat}<p class="second">{common().hold}</p>{/if}
-	<h2><a href={link.short_url} target="_blank" rel="noopener noreferrer">{short}</a></h2>
+	<h2>
+		<a href={link.short_url} target="_blank" rel="noopener noreferrer">
+			{short.slice(0, -slug.length)}<wbr />{slug}
+		</a>
+	</h2>
 	<p class="second clip">{w().to(escapeControls(link.url.replace(/^https?:\/\//, '')))}</p>
 	<div>
 		<CopyButton text={link.short_url} kind="main" />
