@@ -150,8 +150,8 @@ func TestAppSchemes(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	n.do("PUT", "/v1/domains/go.example.com", `{"app_schemes":["javascript"]}`).problem(422, "app_schemes[0]")
-	n.do("POST", "/v1/links", `{"url":"weixin://dl/business/?t=a"}`).problem(422, "not enabled")
+	n.do("POST", "/v1/links", `{"url":"weixin://dl/business/?t=a"}`).problem(422, "app_schemes")
 	n.do("PUT", "/v1/domains/go.example.com", `{"app_schemes":["weixin://","tel"]}`).want(200).is("[tel weixin]", "app_schemes")
 	n.do("POST", "/v1/links", `{"url":"weixin://dl/business/?t=a"}`).want(201)
-	n.do("POST", "/v1/links", `{"url":"mailto:a@example.org"}`).problem(422, "not enabled")
+	n.do("POST", "/v1/links", `{"url":"mailto:a@example.org"}`).problem(422, "app_schemes")
 }
