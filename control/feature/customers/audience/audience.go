@@ -51,6 +51,8 @@ type Standing struct {
 	Brought uint16 // orders of others that came by this customer's own link
 	Last    uint16 // Unix day of the last order or visit; 0: never
 	Tier    Tier
+
+	ordered uint16 // Unix day of the last order; 0: never
 }
 
 // Person is a customer.
@@ -60,6 +62,38 @@ type Person struct {
 	Number      uint32
 	DaysLeft    int    // until they are lost if they do not come
 	seen        uint64 // on which days they came: the lowest bit is today
+	// visits are the Unix days of all their visits, the earliest first; nil if there were too many to be remembered.
+	visits []uint16
+}
+
+// lastActive returns the day from which it is counted whether a customer is lost. A visit keeps a customer, but only an
+// order wins back one who was lost: anybody taps a greeting.
+func (p *Person) lastActive(s *Standing) uint16 {
+	if p.visits == nil {
+		return s.Last
+	}
+	active := s.ordered
+	for _, visit := range p.visits {
+		wasLost := active != 0 && uint32(active)+p.Place.Limits.GetLostAfter() <= uint32(visit)
+		if wasLost || visit > s.Last {
+			break
+		}
+		active = max(active, visit)
+	}
+	return cmp.Or(active, s.Last)
+}
+
+// visitsOf returns Person.visits.
+func visitsOf(c *statepb.Customer, today uint16) (visits []uint16) {
+	if len(c.GetOpened()) == 0 || len(c.GetOpened()) >= state.MaxOpened {
+		return nil
+	}
+	for _, click := range c.GetOpened() {
+		if at, err := clicks.OriginTime(click); err == nil {
+			visits = append(visits, min(uint16(at/day), today))
+		}
+	}
+	return visits
 }
 
 // Risen reports whether a customer has moved to a better tier this month.
@@ -162,6 +196,7 @@ func (a *Audience) addCustomer(number uint32, c *statepb.Customer) {
 	p := &a.People[a.at(number)]
 	p.Number, p.Place, p.Now.Last = number, a.Places[c.GetDomain()], min(uint16(c.GetLast()), a.today)
 	p.seen = c.GetDays() << (a.today - p.Now.Last)
+	p.visits = visitsOf(c, a.today)
 	if past := p.seen >> (a.today - a.month + 1); p.Now.Last < a.month {
 		p.Before.Last = p.Now.Last
 	} else if past != 0 {
@@ -169,6 +204,7 @@ func (a *Audience) addCustomer(number uint32, c *statepb.Customer) {
 	}
 	if bought := uint16(c.GetBought()); bought < a.month-year { // their orders are not read
 		p.Now.Last, p.Before.Last = max(p.Now.Last, bought), max(p.Before.Last, bought)
+		p.Now.ordered, p.Before.ordered = bought, bought
 	}
 }
 
@@ -202,6 +238,7 @@ func (a *Audience) addSale(sale *feedpb.Sale) error {
 	}
 	if buyer != nil {
 		buyer.Now.Last = max(buyer.Now.Last, at)
+		buyer.Now.ordered = max(buyer.Now.ordered, at)
 	}
 	for i, counts := range [2]bool{at < a.month, at+year >= a.today} {
 		if host != nil && host != buyer && counts {
@@ -211,6 +248,7 @@ func (a *Audience) addSale(sale *feedpb.Sale) error {
 			s := [2]*Standing{&buyer.Before, &buyer.Now}[i]
 			s.Orders++
 			s.Last = max(s.Last, at)
+			s.ordered = max(s.ordered, at)
 			if buyer.Place.Currency = cmp.Or(buyer.Place.Currency, sale.GetCurrency()); buyer.Place.Currency == sale.GetCurrency() {
 				s.Value += value
 			}
@@ -229,7 +267,8 @@ func (a *Audience) judge(place *Place, today uint16, of func(*Person) *Standing)
 	for i := range a.People {
 		if s := of(&a.People[i]); a.People[i].Place == place && s.Last != 0 {
 			all, value, orders = all+1, value+float64(s.Value), orders+float64(s.Orders)
-			if s.Tier = Lost; uint32(s.Last)+place.Limits.GetLostAfter() > uint32(today) {
+			s.Tier = Lost
+			if uint32(a.People[i].lastActive(s))+place.Limits.GetLostAfter() > uint32(today) {
 				present = append(present, s)
 			}
 		}
@@ -260,7 +299,7 @@ func (a *Audience) sum() {
 			now.Came++
 			before.Went++
 		}
-		p.DaysLeft = max(0, int(p.Place.Limits.GetLostAfter())-int(a.today)+int(p.Now.Last))
+		p.DaysLeft = max(0, int(p.Place.Limits.GetLostAfter())-int(a.today)+int(p.lastActive(&p.Now)))
 		p.Place.Known += bits.OnesCount64(p.seen & (1<<Seen - 1))
 		if p.Risen() {
 			p.Place.Risen++

@@ -187,3 +187,27 @@ func TestLostDuringTheDay(t *testing.T) {
 		t.Errorf("%q is taken as current, but sorting again gives %q", before["li"], after["li"])
 	}
 }
+
+// A visit keeps a customer, but only an order wins back one who was lost.
+func TestGreetingWinsNobodyBack(t *testing.T) {
+	t.Parallel()
+	s := &shop{T: t, Cluster: statetest.New(t), now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC)}
+	visit := func(number uint32, ago int) {
+		at := s.now.AddDate(0, 0, -ago).Unix()
+		click := (&clicks.Origin{At: at, Link: link.Key{Domain: statetest.Domain, Slug: "a"}}).Append(nil)
+		add := &statepb.AddSales{Sales: []*feedpb.Sale{{Visitor: number, At: at, Domain: statetest.Domain, Click: click}}}
+		s.do(&statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: add}})
+	}
+	for i, name := range []string{"taps", "buys", "stays"} {
+		s.buy(name, 130, 10, "EUR", 0)
+		visit(uint32(i+1), 1)
+	}
+	s.buy("buys", 0, 10, "EUR", 0)
+	visit(3, 70)
+	all, _ := s.sorted()
+	for number, lost := range map[int]bool{1: true, 2: false, 3: false} {
+		if p := all.People[number]; (p.Now.Tier == audience.Lost) != lost || lost && p.Risen() {
+			t.Errorf("customer %d: %+v", number, p)
+		}
+	}
+}
