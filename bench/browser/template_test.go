@@ -61,6 +61,7 @@ func templates(t *testing.T, s *system, p *page) {
 	theirs.pick("[accept]", file)
 	theirs.await("the imported template", `document.querySelector('.chosen strong')?.innerText === '茶馆福利'`)
 	theirs.fill("店名叫什么？", "江边茶馆")
+	theirs.fill("“山岚茶馆福利群”打开哪个网址？", "second.example.com")
 	theirs.sees("江边茶馆福利群")
 	theirs.press("创建这 10 项")
 	theirs.sees("都建好了")

@@ -105,7 +105,7 @@ func exportKitCommand(c *command.Line) *cobra.Command {
 	var asks []string
 	cmd := &cobra.Command{
 		Use: "export NAME", Short: "Write a template file from the links with the tag NAME, or from those given with --link", Args: usage.Args("the template's name"), ValidArgsFunction: cobra.NoFileCompletions,
-		Long:    "Write a template file from the links with the tag NAME, or from those given with --link.\nPictures are included. Group codes, passwords, notes and past dates are left out.",
+		Long:    "Write a template file from the links with the tag NAME, or from those given with --link.\nPictures are included. Group codes, passwords, notes and past dates are left out.\nWhoever uses it is asked for every address, and for the branches of live codes.",
 		Example: "  suodi template export tea --link go.example.com/tea --ask 'What is your shop called?=Riverside Tea' > tea.yaml",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			body.Name = args[0]
@@ -127,6 +127,7 @@ func exportKitCommand(c *command.Line) *cobra.Command {
 				if n := strings.Count(packed.File, "data:image/"); n > 0 {
 					c.Say("the file contains %d pictures and is %d KB in size", n, (len(packed.File)+1023)>>10)
 				}
+				sayWhatTravels(c, packed)
 				_, err = fmt.Fprint(c.Stdout, packed.File)
 			}
 			return err
@@ -140,4 +141,15 @@ func exportKitCommand(c *command.Line) *cobra.Command {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
 	return cmd
+}
+
+// sayWhatTravels says what a template asks for, and what it leaves out.
+func sayWhatTravels(c *command.Line, packed *client.PackedKit) {
+	for _, q := range packed.Questions {
+		c.Say("asks: %s", output.Printable(strings.TrimSpace(q.Ask+" "+q.Example)))
+	}
+	for _, one := range packed.LeftOut {
+		what := strings.TrimSpace(strings.ReplaceAll(one.What, "_", " ") + " " + one.Name)
+		c.Say("left out of %s: %s", output.Printable(one.Of), output.Printable(what))
+	}
 }

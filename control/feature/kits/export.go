@@ -32,6 +32,9 @@ type packKitInput struct {
 
 type packedKitBody struct {
 	File string `json:"file" doc:"The kit as YAML; the first line is \"template: 1\"."`
+
+	Questions []kit.Question `json:"questions" doc:"All that the kit asks: your questions, and one for every other address and for the branches of live codes."`
+	LeftOut   []kit.Omission `json:"left_out" doc:"What the file does not have."`
 }
 
 // exportedLinks are the links of a new kit.
@@ -41,6 +44,7 @@ type exportedLinks struct {
 	baseURL string
 	// weekEntries is how many pictures they can have.
 	weekEntries int
+	leftOut     []kit.Omission
 }
 
 func (s *Service) registerExport(to *endpoint.Operations) {
@@ -48,7 +52,7 @@ func (s *Service) registerExport(to *endpoint.Operations) {
 		"export-kit", "POST /v1/kits/export", "kits",
 		"Create a kit from links and campaigns",
 	)
-	pack.Description = "The file contains no group codes, member counts, passwords, notes or past dates. Nothing is stored."
+	pack.Description = "The file contains no group codes, member counts, passwords, notes or past dates, and asks for every address that your questions do not replace. Nothing is stored."
 	endpoint.Register(to, pack, s.packKit)
 }
 
@@ -65,6 +69,7 @@ func (s *Service) packKit(ctx context.Context, in *packKitInput) (*endpoint.Outp
 			return nil, err
 		}
 		campaigns = append(campaigns, kituse.PortableCampaign(campaign, exported.names))
+		exported.leftOut = append(exported.leftOut, kituse.CampaignOmissions(campaign, exported.names)...)
 	}
 	packed := &kit.Kit{
 		Name:      body.Name,
@@ -78,7 +83,12 @@ func (s *Service) packKit(ctx context.Context, in *packKitInput) (*endpoint.Outp
 		return s.exportPicture(ctx, l, name, maxPictureBytes/exported.weekEntries)
 	}
 	file, err := packed.Pack(exported.links, campaigns, exported.baseURL, picture)
-	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, packedKitBody{File: string(file)}), err
+	answer := packedKitBody{
+		File:      string(file),
+		Questions: append([]kit.Question{}, packed.Questions...),
+		LeftOut:   append(append([]kit.Omission{}, kit.Omissions(exported.links)...), exported.leftOut...),
+	}
+	return endpoint.Answer(endpoint.ChangeResult{Status: http.StatusOK}, answer), err
 }
 
 // exportLinks reads some links, without their partners, and with their times in the zones of their domains.
@@ -97,7 +107,11 @@ func (s *Service) exportLinks(ctx context.Context, names []string) (*exportedLin
 		zone := view.TimeZones()(l.Domain)
 		l.NotBefore = inZone(l.NotBefore, zone)
 		l.NotAfter = inZone(l.NotAfter, zone)
-		l.Tags = kituse.PortableTags(l.Tags)
+		portable := kituse.PortableTags(l.Tags)
+		if len(portable) < len(l.Tags) {
+			exported.leftOut = append(exported.leftOut, kit.Omission{Of: cmp.Or(l.Title, string(l.Slug)), What: "partner"})
+		}
+		l.Tags = portable
 		exported.links = append(exported.links, l)
 		exported.names = append(exported.names, l.Key().String())
 		exported.baseURL = view.BaseURL(l.Domain)

@@ -23,7 +23,7 @@ var private = []string{"note", "space", "filters", "state", "ban_reason", "not_b
 
 // Pack adds links and campaigns to k, without codes, counts, secrets and past dates, and returns the file. Where the
 // example of a question occurs in them, the answer will stand, and dates follow from the day that people choose. Base begins their short URLs, and picture returns one of a
-// week as a JPEG.
+// week as a JPEG. Every other address, and the branches of live codes, get a question of their own.
 func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, picture func(l *link.Link, name string) ([]byte, error)) ([]byte, error) {
 	standard := link.Link{Domain: "example.com", Slug: "a", URL: "https://example.com/"}
 	_ = standard.Normalize(link.DestinationPolicy{}) // it is valid
@@ -34,7 +34,7 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 	if len(days) > 0 {
 		k.Questions = append(slices.Clone(k.Questions), Question{Name: startName, Type: "date", Ask: startAsk[k.Language]})
 	}
-	var pictures []string
+	var pictures, shortURLs []string
 	for _, l := range links {
 		l := *l
 		if l.Live != nil {
@@ -51,10 +51,7 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 			l.Live = &live
 		}
 		if l.Week != nil {
-			l.Week = &link.Week{Entries: slices.DeleteFunc(slices.Clone(l.Week.Entries), func(e link.Entry) bool {
-				day, is := e.Day()
-				return is && day < time.Now().Unix()/(24*60*60)
-			})}
+			l.Week = &link.Week{Entries: slices.DeleteFunc(slices.Clone(l.Week.Entries), isPastEntry)}
 			for _, e := range l.Week.Entries {
 				if e.Picture != "" {
 					data, wrong := picture(&l, e.Picture)
@@ -65,7 +62,7 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 		}
 		if l.Page != nil {
 			page := *l.Page
-			page.Buttons = slices.DeleteFunc(slices.Clone(page.Buttons), func(b link.Button) bool { return b.Until != nil && b.Until.Before(time.Now()) })
+			page.Buttons = slices.DeleteFunc(slices.Clone(page.Buttons), isPastButton)
 			if l.Page = &page; len(page.Buttons) == 0 {
 				l.Page = nil
 			}
@@ -84,6 +81,7 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 			}
 		}
 		made = append(made, fields)
+		shortURLs = append(shortURLs, base+"/"+l.Slug.Escaped())
 		mark := "{{link:" + string(l.Slug) + "}}"
 		examples = append(examples, [2]string{base + "/" + l.Slug.Escaped(), mark}, [2]string{l.Key().String(), mark})
 	}
@@ -105,6 +103,10 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 			examples = append(examples, [2]string{one, mark}, [2]string{one + `/"`, mark + `"`}) // an answer may have a path
 		}
 	}
+	for _, mark := range k.askForAddresses(made, shortURLs) {
+		quoted, _ := json.Marshal(mark[0]) // never fails
+		examples = append(examples, [2]string{string(quoted[1 : len(quoted)-1]), mark[1]})
+	}
 	for _, e := range examples {
 		examples = append(examples, [2]string{escapeDays(e[0]), e[1]})
 	}
@@ -124,9 +126,11 @@ func (k *Kit) Pack(links []*link.Link, campaigns []map[string]any, base string, 
 	for i := range parts.Links {
 		fields := parts.Links[i].(map[string]any)
 		fields["slug"] = string(links[i].Slug)
-		if live, _ := fields["live"].(map[string]any); live["next"] != nil {
+		live, _ := fields["live"].(map[string]any)
+		if live["next"] != nil {
 			live["next"] = string(links[i].Live.Next)
 		}
+		k.askForTopics(links[i], live)
 	}
 	k.Format, k.Links, k.Campaigns = Format, parts.Links, parts.Campaigns
 	file, err := yaml.Marshal(k)

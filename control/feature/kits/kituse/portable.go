@@ -1,9 +1,11 @@
 package kituse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"suodi/control/feature/kits/kit"
 	"suodi/control/state"
 )
 
@@ -31,4 +33,21 @@ func PortableCampaign(campaign *state.Campaign, kitLinks []string) map[string]an
 	}
 	fields["links"] = links
 	return fields
+}
+
+// CampaignOmissions returns what PortableCampaign leaves out.
+func CampaignOmissions(campaign *state.Campaign, kitLinks []string) (all []kit.Omission) {
+	title := cmp.Or(campaign.GetTitle(), campaign.GetName())
+	if campaign.GetStart() != "" || campaign.GetEnd() != "" {
+		all = append(all, kit.Omission{Of: title, What: "dates"})
+	}
+	if namesPartner(campaign.GetTag()) {
+		all = append(all, kit.Omission{Of: title, What: "partner"})
+	}
+	for _, name := range campaign.GetLinks() {
+		if !slices.Contains(kitLinks, name) {
+			all = append(all, kit.Omission{Of: title, What: "link", Name: name})
+		}
+	}
+	return all
 }

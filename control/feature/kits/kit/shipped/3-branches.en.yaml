@@ -52,6 +52,6 @@ links:
         - days: [sat]
           title: Saturday in the shop
           url: "{{site}}"
-          text: "Out and about today? The kettle is on, come and sit down for a minute. Here's what's fresh: {link}"
+          text: "Out and about today? Drop in and say hello. Here's what's fresh: {link}"
 campaigns:
   - {name: branches, title: "Branches of {{brand}}", links: ["{{link:branches}}", "{{link:in-store}}"]}

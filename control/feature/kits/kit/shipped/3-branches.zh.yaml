@@ -52,6 +52,6 @@ links:
         - days: [sat]
           title: 周六到店
           url: "{{site}}"
-          text: "周末出门转转？店里泡好了茶，坐下歇会儿，不买也欢迎。今天有什么，先看这里：{link}"
+          text: "周末出门转转？路过进来看看，不买也欢迎。今天有什么，先看这里：{link}"
 campaigns:
   - {name: mendian, title: "{{brand}}门店群", links: ["{{link:mendian}}", "{{link:benzhou}}"]}

@@ -1,5 +1,5 @@
 <script lang="ts">
-	import { api } from '../../api/client';
+	import { api, type Schemas } from '../../api/client';
 	import { errorMessage, fieldError } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { download } from '../../app/download.svelte';
@@ -7,7 +7,8 @@
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
-	import { escapeControls } from '../../text/format';
+	import { common } from '../../text/common';
+	import { escapeControls, labelled } from '../../text/format';
 	import { kitWords as w } from './words';
 
 	/** Makes a template of what was built here, as a file. */
@@ -19,8 +20,8 @@
 	let campaigns: string[] = $state([]);
 	let title = $state('');
 	let questions = $state(w().asks.map((ask) => ({ ask, example: '' })));
-	/** Addresses in the file that nobody is asked to replace. */
-	let carried: string[] = $state.raw([]);
+	/** What the file that was saved asks for, and what it leaves out. */
+	let packed: Schemas['PackedKitBody'] | undefined = $state.raw();
 	let error: unknown = $state.raw();
 
 	const newest = api.GET('/v1/links', { params: { query: { limit: 100 } } }); // pages have no list of their own
@@ -62,10 +63,7 @@
 			toasts.show(
 				w().saved(Math.ceil(file.size / 1024), pictures.length, Math.ceil(pictures.join('').length / 1024)),
 			);
-			carried = [...new Set(data.file.slice(data.file.indexOf('\nlinks:')).match(/https?:\/\/[^\s"'{}]+/g))];
-			if (!carried.length) {
-				onclose();
-			}
+			packed = data;
 		}
 	}
 </script>
@@ -97,11 +95,26 @@
 			/>
 		</div>
 	{/each}
-	{#if carried.length}<Note>
-			{w().carried}{#each carried as address (address)}<br />{escapeControls(address)}{/each}
-		</Note>{/if}
+	{#if packed?.questions?.length}
+		<section>
+			<h3>{w().asked}</h3>
+			{#each packed.questions as { name, ask, example } (name)}
+				<p>{escapeControls(ask)} <span class="second soft">{escapeControls(example ?? '')}</span></p>
+			{/each}
+		</section>
+	{/if}
+	{#if packed?.left_out?.length}
+		<Note title={w().leftOut}>
+			{#each packed.left_out as { of, what, name }, i (i)}
+				{escapeControls(labelled(of, `${w().omitted[what]} ${name ?? ''}`))}<br />
+			{/each}
+		</Note>
+	{/if}
 	{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
-	<div><Button kind="main" type="submit" disabled={!links.length}>{w().file}</Button></div>
+	<div>
+		<Button kind="main" type="submit" disabled={!links.length}>{w().file}</Button>
+		{#if packed}<Button kind="bare" onclick={onclose}>{common().close}</Button>{/if}
+	</div>
 </form>
 
 <style>
@@ -114,6 +127,9 @@
 		border: 1px solid var(--line);
 		border-radius: var(--radius-panel);
 		background: var(--card);
+	}
+	section {
+		overflow-wrap: anywhere;
 	}
 	.link {
 		min-height: 1.75rem;

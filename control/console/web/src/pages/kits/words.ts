@@ -26,8 +26,8 @@ export const kitWords = words({
 		removeOf: (title: string) => `Delete everything created from “${title}”?`,
 		unused: 'Nobody has visited these links yet.',
 		inUse: (visits: string) =>
-			`These links are in use: they have had ${visits === '1' ? '1 visit' : `${visits} visits`}. Anyone who opens them or scans their codes will be told that they do not exist. You can restore them from the trash.`,
-		visits: (n: string) => (n === '1' ? '1 visit' : `${n} visits`),
+			`These links are in use: they have had ${visits === '1' ? '1 click' : `${visits} clicks`}. Anyone who opens them or scans their codes will be told that they do not exist. You can restore them from the trash.`,
+		visits: (n: string) => (n === '1' ? '1 click' : `${n} clicks`),
 		campaign: 'Campaign and goal',
 		kept: (names: string) => `These have been changed since, and will be kept: ${names}`,
 		undone: 'Deleted.',
@@ -48,8 +48,22 @@ export const kitWords = words({
 		file: 'Download the file',
 		saved: (size: number, n: number, pictures: number) =>
 			`The file has been saved. Its size is ${size} KB${n ? `, including ${pictures} KB for ${n === 1 ? 'one picture' : `${n} pictures`}` : ''}.`,
-		carried:
-			'The file still contains the URLs below. The customers of anyone who uses the template will be sent there. To let people enter their own URL instead, add a question above that replaces it, and download the file again:',
+		asked: 'Whoever uses the template is asked, so that none of your addresses stays in use:',
+		leftOut: 'Not in the file',
+		omitted: {
+			past_post: 'a post whose date has passed,',
+			past_button: 'a button that has ended,',
+			group_codes: 'the groups’ codes',
+			more_groups: 'all groups of a branch but one',
+			next: 'the live code that follows,',
+			password: 'the password',
+			note: 'the note',
+			rules: 'its rules',
+			aliases: 'its other endings',
+			dates: 'when it begins and ends',
+			partner: 'the partner',
+			link: 'a link that you did not choose,',
+		},
 	},
 	zh: {
 		title: '选一个模板开始',
@@ -95,7 +109,21 @@ export const kitWords = words({
 		file: '下载文件',
 		saved: (size: number, n: number, pictures: number) =>
 			`文件已下载，共 ${size} KB${n ? `，其中 ${n} 张图片占 ${pictures} KB` : ''}。`,
-		carried:
-			'文件里还有这些你的网址，别人用了模板，他们的顾客也会来这里。想让对方填自己的，就在上面加一个问题来替换它，再下载一次：',
+		asked: '别人用这个模板时要回答这些问题，不会用到你的网址：',
+		leftOut: '这些没有放进文件',
+		omitted: {
+			past_post: '日期已过的内容',
+			past_button: '已经结束的按钮',
+			group_codes: '群二维码',
+			more_groups: '每家门店只保留一个群',
+			next: '之后转去的群活码',
+			password: '密码',
+			note: '备注',
+			rules: '规则',
+			aliases: '别名',
+			dates: '开始和结束时间',
+			partner: '推荐人',
+			link: '没有勾选的短链',
+		},
 	},
 });
