@@ -52,7 +52,21 @@ export function writeDraft(form: string, draft: Unsent | undefined): void {
 	keep(formsKey, { ...currentDrafts(), [form]: draft });
 }
 
-export const dropDrafts = (): void => keep(formsKey, undefined);
+/** Work that takes many trips to a chat app. Unlike a draft it does not expire: it lasts until it is ended. */
+const workKey = 'work';
+
+export const recallWork = <T extends object>(name: string): T | undefined =>
+	recall<Record<string, T>>(workKey, {})[name];
+
+/** Stores work; undefined ends it. */
+export function keepWork(name: string, work: object | undefined): void {
+	keep(workKey, { ...recall(workKey, {}), [name]: work });
+}
+
+export function dropDrafts(): void {
+	keep(formsKey, undefined);
+	keep(workKey, undefined);
+}
 
 export const sameValue = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 

@@ -1,6 +1,7 @@
 <script lang="ts">
 	import { onMount } from 'svelte';
 	import { errorMessage } from '../../api/problem';
+	import { keepWork, recallWork } from '../../app/draft';
 	import { session } from '../../app/session.svelte';
 	import { keepFresh } from '../../app/visible';
 	import Button from '../../parts/Button.svelte';
@@ -54,7 +55,7 @@
 
 	async function read() {
 		({ agenda, complete: loaded, error } = await readAgenda(agenda));
-		sending = sending && { ...sending, ...sameEntry(weeks, sending) };
+		sending = sending ? { ...sending, ...sameEntry(weeks, sending) } : interrupted();
 		if (session.may('get-click-totals')) {
 			const day = (ago: number) => ({ from: dayAgo(ago), to: dayAgo(ago) });
 			const found = await Promise.all([
@@ -71,6 +72,25 @@
 		}
 	}
 	onMount(() => keepFresh(() => void read()));
+
+	/** The group that a post is being sent to is kept, as a phone reloads the page while one is in the chat app. */
+	const workName = `${session.me?.id} post`;
+	const keepPlace = (group: Group | undefined) =>
+		keepWork(workName, sending && group && { day: dayAgo(0), key: keyOf(sending.entry, group) });
+
+	function interrupted(): typeof sending {
+		const kept = recallWork<{ day: string; key: string }>(workName);
+		const isKept = (entry: Shown, group: Group) =>
+			kept?.day === dayAgo(0) && kept.key === keyOf(entry, group) && !postIn(entry, group);
+		return entries
+			.map(({ week, entry, groups }) => ({
+				week,
+				entry,
+				groups,
+				first: groups.findIndex((g) => isKept(entry, g)),
+			}))
+			.find((one) => one.first >= 0);
+	}
 
 	/** Begins to send, and looks whether a colleague is faster. */
 	function send(what: NonNullable<typeof sending>) {
@@ -238,7 +258,11 @@
 		{...sending}
 		when={timeOf(sending.entry)}
 		onchange={read}
-		onclose={() => (sending = undefined)}
+		onbegin={keepPlace}
+		onclose={() => {
+			sending = undefined;
+			keepPlace(undefined);
+		}}
 	/>{/if}
 
 <style>

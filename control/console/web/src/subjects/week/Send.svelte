@@ -29,9 +29,11 @@
 		choose?: boolean;
 		/** Reads the week again, after its picture or its posts have changed. */
 		onchange: () => Promise<void>;
+		/** Says which group's turn it is. */
+		onbegin?: (group: Group | undefined) => void;
 		onclose: () => void;
 	}
-	let { week, entry, when, groups, first = 0, choose = false, onchange, onclose }: Props = $props();
+	let { week, entry, when, groups, first = 0, choose = false, onchange, onbegin, onclose }: Props = $props();
 
 	let at = $state(untrack(() => first));
 	let copied = $state(true);
@@ -47,6 +49,7 @@
 
 	async function begin(index: number) {
 		at = index;
+		onbegin?.(groups[index]);
 		copied = await copy(text); // right after a tap: browsers allow it only then
 	}
 	const load = async () => void (own = await readPicture(week, entry));
