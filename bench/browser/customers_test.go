@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -104,20 +105,31 @@ func customers(t *testing.T, s *system, p *page) {
 	p.press("客户")
 	p.press("导入订单表")
 	p.pick("dialog[open] input[type=file]", file)
+	p.sees("4 × 没有日期")
+	// What is typed into a date depends on the browser's language.
+	p.value(fmt.Sprintf(`Object.assign(suodi.field('没有日期的订单算在'), {value: %q}).dispatchEvent(new Event('input'))`,
+		now.AddDate(0, 0, -1).UTC().Format(time.DateOnly)))
+	p.sees("4 单，¥150.00")
+	p.sees("另有 2 条不算")
+	p.sees("有 1 单的手机号带星号")
+	p.sees("1 × 没付款")
 	p.holds("orders-" + p.name)
-	p.press("导入 8 行")
-	p.sees("已导入 5 单。有 2 单的手机号带星号")
-	p.sees("有 1 单没付款")
+	p.press("导入 4 单")
+	p.sees("已导入 4 单。")
 	p.press("关闭")
+	for _, said := range []string{"已导入 2 单", "没有新订单。有 2 单已有记录"} {
+		p.press("导入订单表")
+		p.pick("dialog[open] input[type=file]", sheet)
+		p.sees("2 单，¥79.90")
+		p.press("导入 2 单")
+		p.sees(said)
+		p.press("关闭")
+	}
 	p.press("导入订单表")
-	p.pick("dialog[open] input[type=file]", sheet)
-	p.press("导入 2 行")
-	p.sees("已导入 2 单")
-	p.press("关闭")
-	p.press("导入订单表")
-	p.pick("dialog[open] input[type=file]", sheet)
-	p.press("导入 2 行")
-	p.sees("没有新订单，这 2 单都已有记录")
+	p.press("撤回")
+	p.holds("order-imports-" + p.name)
+	p.press("撤回这次导入")
+	p.sees("已撤回：删除 0 单，恢复 2 单")
 	p.press("关闭")
 	p.sees("28 位客户")
 	p.holds("customers-" + p.name)
@@ -162,11 +174,16 @@ func customers(t *testing.T, s *system, p *page) {
 	if list := p.saves("导出名单"); !strings.Contains(list, "13800138000") || strings.Count(list, "看看：http") != 4 {
 		t.Errorf("the list has not all 4 customers, or no phone numbers: %s", list)
 	}
-	p.click("a message to copy", `document.querySelector('dialog[open] .person button')`)
-	p.sees("已复制")
+	p.click("a message to copy", `document.querySelector('dialog[open] .person > button:last-of-type')`)
+	p.sees("共 4 位，已发 1 位")
 	p.fill("要发的话", "上新了：【链接】")
-	p.await("a message that was not copied yet", `!suodi.text().includes('已复制')`)
-	p.press("关闭")
+	p.goTo("/customers") // as when a phone reloads the page while one is in the chat app
+	p.press("接着发")
+	p.sees("共 4 位，已发 1 位")
+	p.sees("王 ")
+	p.await("the message that was typed", `suodi.field('要发的话').value === '上新了：【链接】'`)
+	p.press("发完了，从这台设备清除")
+	p.await("no number on the device", `!JSON.stringify(localStorage).includes('8000') && !suodi.text().includes('接着发')`)
 	own := regexp.MustCompile(`"(V\d+)","(http[^"]+)","([^"]+)"`)
 	var invited []string
 	for _, one := range []struct{ verb, slug, who string }{{"给这 5 位写问候", "hi", "V20 V21 V22 V23 V24"}, {"邀请这 2 位进 VIP 群", "vip", "V00 V01"}} {
@@ -201,9 +218,16 @@ func customers(t *testing.T, s *system, p *page) {
 		}
 		p.press("关闭")
 	}
-	for end := time.Now().Add(patience); len(s.ask("GET", "/v1/customers?tier=lost", "")["customers"].([]any)) > 0; time.Sleep(100 * time.Millisecond) {
+	hasTapped := func(customer any) bool {
+		return customer.(map[string]any)["last"] == time.Now().UTC().Format(time.DateOnly)
+	}
+	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+		lost := s.ask("GET", "/v1/customers?tier=lost", "")["customers"].([]any)
+		if len(slices.DeleteFunc(lost, func(customer any) bool { return !hasTapped(customer) })) == 5 {
+			break
+		}
 		if time.Now().After(end) {
-			t.Fatal("who came back after the greeting is still lost")
+			t.Fatal("the taps on the greetings were not noted, or have won somebody back")
 		}
 	}
 	s.ask("POST", "/v1/conversions", `{"order":"back","customer":"V20","value":88,"currency":"CNY"}`) // which the shop knows no click of
@@ -219,10 +243,10 @@ func customers(t *testing.T, s *system, p *page) {
 	p.goTo("/customers/partners")
 	p.press("添加推荐人")
 	p.fill("怎么称呼", "李姐陶艺")
-	p.fill("短名", "李姐")
+	p.fill("链接后缀", "李姐")
 	p.press("保存")
 	p.await("the field that is wrong", `document.activeElement.getAttribute('aria-invalid') === 'true'`)
-	p.fill("短名", "li")
+	p.fill("链接后缀", "li")
 	p.fill("链接打开哪个网页", "https://shop.example.com/")
 	p.holds("partner-new-" + p.name)
 	p.press("保存")
@@ -279,8 +303,11 @@ func customers(t *testing.T, s *system, p *page) {
 	p.press("不算")
 	p.sees("日已付")
 	p.goTo("/customers/partners" + month)
-	if table := p.saves("下载本月表格"); !strings.Contains(table, `"li","李姐陶艺","`+at.Format("2006-01")+`",3,"","",44.2,"","CNY"`) {
+	if table := p.saves("下载本月汇总"); !strings.Contains(table, `"li","李姐陶艺","`+at.Format("2006-01")+`",3,"","",44.2,"","CNY"`) {
 		t.Errorf("the month's table: %s", table)
+	}
+	if lines := p.saves("下载订单明细"); !strings.Contains(lines, `"…1001","订单",342,34.2,"CNY","已付"`) {
+		t.Errorf("the month's orders: %s", lines)
 	}
 	p.goTo("/customers/partners/li") // the refund is taken from the next payment
 	p.sees("-¥5.00")

@@ -221,6 +221,8 @@ var asked = []struct {
 	{id: "delete-share", method: "DELETE", path: "/v1/shares/{name}"},
 	{id: "create-conversion", method: "POST", path: "/v1/conversions", body: `{"order":"1","value":29.9,"currency":"EUR"}`},
 	{id: "import-conversions", method: "POST", path: "/v1/conversions/file", body: "order,value,currency\n1,29.9,EUR\n,3,EUR\n"},
+	{id: "list-conversion-imports", method: "GET", path: "/v1/conversions/imports"},
+	{id: "undo-conversion-import", method: "POST", path: "/v1/conversions/imports/1/undo"},
 	{id: "create-conversion", method: "POST", path: "/v1/conversions", body: `{"customer":"a"}`},
 	{id: "create-conversion", method: "POST", path: "/v1/conversions", body: `{"customer":"b"}`},
 	{id: "merge-customers", method: "POST", path: "/v1/customers/merge", body: `{"customers":["a","b"]}`},

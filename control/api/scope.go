@@ -130,6 +130,9 @@ var scopeOf = map[string]need{
 	"create-conversion":  needs(auth.SalesWrite).withinDomains(),
 	"import-conversions": needs(auth.SalesWrite).withinDomains(),
 
+	"list-conversion-imports": needs(auth.SalesWrite).withinDomains(),
+	"undo-conversion-import":  needs(auth.SalesWrite).withinDomains(),
+
 	"get-tiers":             readCustomers,
 	"list-customers":        readCustomers,
 	"put-tier-limits":       writeCustomers,

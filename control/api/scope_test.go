@@ -111,6 +111,9 @@ var rights = map[string]right{
 	"create-conversion":  {"sales:write", "self"},
 	"import-conversions": {"sales:write", "self"},
 
+	"list-conversion-imports": {"sales:write", "self"},
+	"undo-conversion-import":  {"sales:write", "self"},
+
 	"list-kits":             {"links:read links:write clicks:read", "self"},
 	"export-kit":            {"links:read", "self"},
 	"create-kit-use":        {"links:write", "self"},

@@ -26,6 +26,7 @@ import (
 	"suodi/control/cli/lists"
 	"suodi/control/cli/live"
 	"suodi/control/cli/ops"
+	"suodi/control/cli/orders"
 	"suodi/control/cli/output"
 	"suodi/control/cli/partners"
 	"suodi/control/cli/people"
@@ -118,7 +119,7 @@ Exit codes: 0 success, 1 failure, 2 invalid command line.`)
 		links.Command(c), live.Command(c), weeks.Command(c), domains.Command(c), links.TemplateCommand(c), links.QRCommand(c),
 		transfer.ImportCommand(c), transfer.ExportCommand(c), apply.Command(c),
 		blocklists.Command(c), webhooks.Command(c), webhooks.EventsCommand(c), certificates.Command(c),
-		stats.Command(c), campaigns.Command(c), customers.Command(c), partners.Command(c), platforms.Command(c), filters.Command(c), lists.Command(c),
+		stats.Command(c), campaigns.Command(c), customers.Command(c), orders.Command(c), partners.Command(c), platforms.Command(c), filters.Command(c), lists.Command(c),
 		people.UserCommand(c), people.InvitationCommand(c), people.SessionCommand(c), people.ReportCommand(c), people.SpaceCommand(c), people.ProviderCommand(c), people.MailCommand(c), tokens.Command(c), audit.Command(c),
 		fleet.Command(c), clusters.Command(c, up.InviteCommand(c), up.JoinCommand(c)), clusters.BackupsCommand(c), ops.Command(c), ops.DoctorCommand(c),
 		version,

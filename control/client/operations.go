@@ -1939,14 +1939,41 @@ func (c *Client) GetWeekPicture(ctx context.Context, r GetWeekPictureRequest) (b
 
 // ImportConversionsRequest holds the parameters of ImportConversions.
 type ImportConversionsRequest struct {
+	// Store nothing, and say what would be imported.
+	DryRun bool `query:"dry_run"`
+	// Name of the file, for the list of imports.
+	File string `query:"file"`
+	// Domain of the orders that have neither a domain nor a click; default: the default
+	// domain.
+	Domain string `query:"domain"`
+	// Corrects which column has a field, by its name or its number from 1, such as
+	// value=Total or partner=7. With nothing after the =, no column has the field.
+	Column []string `query:"column"`
+	// Says what a state means: paid, unpaid, cancelled or refunded, such as Ready for
+	// pickup=paid.
+	State []string `query:"state"`
+	// Currency of the amounts for which the table names none.
+	Currency string `query:"currency"`
+	// Decimal mark; default: the one that the amounts show. One of point, comma.
+	Decimal string `query:"decimal"`
+	// Order of day and month in dates such as 03/11/2026; default: the one that the dates
+	// show. One of day-first, month-first.
+	Dates string `query:"dates"`
+	// Date of the orders that have none, such as 2026-12-01.
+	Day string `query:"day"`
+	// Where an order has several rows: whether each has the amount of the order, or that of
+	// an item; default: what the table shows. One of orders, items.
+	Rows string `query:"rows"`
 	Body Content
 }
 
-// ImportConversions is POST /v1/conversions/file: report orders from a CSV file. The
-// first line names the columns, which are the fields of POST /v1/conversions. Sending
-// the file again changes nothing, as each order counts once.
+// ImportConversions is POST /v1/conversions/file: report orders from a table. Reads CSV
+// in any common encoding, or the first sheet of a workbook. The columns are the fields
+// of POST /v1/conversions, or those that shops export. Sending the file again changes
+// nothing, as each order counts once. Do not send buyers' names or phone numbers: suodi
+// order import removes them first.
 func (c *Client) ImportConversions(ctx context.Context, r ImportConversionsRequest) (*ImportConversionsResult, *Response, error) {
-	return fetch[ImportConversionsResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/conversions/file", Body: r.Body, NoKey: true})
+	return fetch[ImportConversionsResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/conversions/file", Query: query(r), Body: r.Body, NoKey: true, Endless: true})
 }
 
 // ImportLinksRequest holds the parameters of ImportLinks.
@@ -2233,6 +2260,17 @@ type ListCommissionsRequest struct {
 // ListCommissions is GET /v1/commissions: show what all partners are owed for a month.
 func (c *Client) ListCommissions(ctx context.Context, r ListCommissionsRequest) (*CommissionsResult, *Response, error) {
 	return fetch[CommissionsResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/commissions", Query: query(r)})
+}
+
+// ListConversionImportsRequest holds the parameters of ListConversionImports.
+type ListConversionImportsRequest struct {
+	Limit int `query:"limit"`
+}
+
+// ListConversionImports is GET /v1/conversions/imports: list the tables of orders that
+// were imported in the last 30 days.
+func (c *Client) ListConversionImports(ctx context.Context, r ListConversionImportsRequest) (*OrderImportsResult, *Response, error) {
+	return fetch[OrderImportsResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/conversions/imports", Query: query(r)})
 }
 
 // ListCustomersRequest holds the parameters of ListCustomers.
@@ -3822,6 +3860,21 @@ type TransferLeadershipRequest struct {
 // node.
 func (c *Client) TransferLeadership(ctx context.Context, r TransferLeadershipRequest) (*ClusterStatus, *Response, error) {
 	return fetch[ClusterStatus](ctx, c, Call{Method: http.MethodPost, Path: "/v1/cluster/leader", Body: r.Body, Once: true, NoKey: true})
+}
+
+// UndoConversionImportRequest holds the parameters of UndoConversionImport.
+type UndoConversionImportRequest struct {
+	// Id of the import.
+	ID int
+}
+
+// UndoConversionImport is POST /v1/conversions/imports/{id}/undo: undo an import of
+// orders. Deletes the orders and customers that it added and restores those that it
+// changed, unless they were reported again since. Commissions that have been paid stay
+// on their statement, and the difference goes into the next. Newer imports must be
+// undone first. Repeating the request changes nothing.
+func (c *Client) UndoConversionImport(ctx context.Context, r UndoConversionImportRequest) (*OrderImport, *Response, error) {
+	return fetch[OrderImport](ctx, c, Call{Method: http.MethodPost, Path: "/v1/conversions/imports/" + strconv.Itoa(r.ID) + "/undo", NoKey: true, Repeatable: true, Endless: true})
 }
 
 // UndoEditRequest holds the parameters of UndoEdit.

@@ -1809,12 +1809,61 @@ type ImportConversionsResult struct {
 	// Number of valid rows, including those that had been reported before.
 	Accepted int `json:"accepted"`
 	// How amounts were read; for example, 1.234,50 was read as 1234.5. The decimal
-	// separator is detected from all amounts in the file.
+	// separator is detected from all amounts in the column.
 	Amounts string `json:"amounts,omitempty"`
+	// How many orders count without their customer, whose cell is not an id.
+	Anonymous int `json:"anonymous"`
+	// All columns of the table, with what they were read as.
+	Columns []OrderColumn `json:"columns"`
+	// How many had been reported with another amount or a larger refund, which stays.
+	Differing int `json:"differing"`
+	// Whether nothing was stored.
+	DryRun bool `json:"dry_run"`
+	// Day of the earliest of them.
+	FirstDay string `json:"first_day,omitempty"`
+	// Id of the import, with which it can be undone. Absent if nothing was stored, and
+	// before cluster version 8.
+	Import int `json:"import,omitempty"`
+	// Number of rows that continue an order from an earlier row.
+	Joined int `json:"joined"`
 	// How many of the valid rows had been reported before.
 	Known int `json:"known"`
+	// Day of the latest of them.
+	LastDay string `json:"last_day,omitempty"`
+	// Number of orders that do not count, and of rows that belong to none.
+	LeftOut int `json:"left_out"`
+	// How many of the orders that count had not been reported before.
+	New int `json:"new"`
+	// Number of the table's orders that count.
+	Orders int `json:"orders"`
+	// Number of sheets in the workbook that were not read.
+	OtherSheets int `json:"other_sheets"`
 	// What is wrong with the first 100 invalid rows.
 	Problems []ConversionProblem `json:"problems"`
+	// Whether the amount in a row was taken for that of the order, or of an item. One of
+	// orders, items.
+	Rows string `json:"rows"`
+	// Why they are left out.
+	Skipped []SkippedOrders `json:"skipped"`
+	// Their value after refunds, by currency.
+	Sums []Value `json:"sums"`
+	// Number of orders that counted until now, and that the table cancels or refunds in
+	// full.
+	TakenBack int `json:"taken_back"`
+	// Regular expression, regardless of case, for cells that call their row a total. A
+	// client that empties the columns that are not read writes total in place of such a
+	// cell.
+	TotalLabel string `json:"total_label"`
+	// How many orders have no time, and so get that of the import.
+	Undated int `json:"undated"`
+	// The 50 most frequent names that belong to no active partner, or to several. Their
+	// orders count without a commission.
+	UnknownPartners []UnknownText `json:"unknown_partners"`
+	// The 50 most frequent states whose orders are left out until the parameter state says
+	// what they mean.
+	UnknownStates []UnknownText `json:"unknown_states"`
+	// How many orders the table credits to a partner.
+	WithPartner int `json:"with_partner"`
 	// Number of invalid rows, which are skipped.
 	Wrong int `json:"wrong"`
 }
@@ -3160,6 +3209,53 @@ type NodeStatus struct {
 	WaitingEvents int `json:"waiting_events,omitempty"`
 }
 
+type OrderColumn struct {
+	// Absent: the column is not read. One of order, customer, value, refunded, currency,
+	// state, refund_state, cancelled_at, at, partner, item, click, name, domain.
+	Field string `json:"field,omitempty"`
+	Name  string `json:"name"`
+}
+
+type OrderImport struct {
+	CreatedAt     time.Time `json:"created_at"`
+	CreatedBy     string    `json:"created_by"`
+	CreatedByName string    `json:"created_by_name"`
+	Domains       []string  `json:"domains"`
+	// Name of the file; empty: none was given.
+	File     string `json:"file"`
+	FirstDay string `json:"first_day,omitempty"`
+	ID       int    `json:"id"`
+	// Number of orders that undoing has left, because they had been reported again.
+	Kept    int    `json:"kept"`
+	LastDay string `json:"last_day,omitempty"`
+	// Number of the table's orders that count.
+	Orders int `json:"orders"`
+	// Number of orders that undoing has deleted.
+	Removed int `json:"removed"`
+	// Number of its orders, refunds and cancellations.
+	Reports int `json:"reports"`
+	// Number of orders that undoing has put back as they were.
+	Restored int `json:"restored"`
+	// Space that the token of the import was limited to.
+	Space string `json:"space,omitempty"`
+	// incomplete: it is still running, or was interrupted; send the file again, or undo it.
+	// undoing: undoing is still running, or was interrupted; undo it again. One of
+	// imported, incomplete, undoing, undone.
+	Status string `json:"status"`
+	// How many of these have been stored.
+	Stored int `json:"stored"`
+	// Their value after refunds, by currency.
+	Sums []Value `json:"sums"`
+	// Id of a newer import that must be undone before this one.
+	UndoFirst int       `json:"undo_first,omitempty"`
+	UndoUntil time.Time `json:"undo_until"`
+}
+
+type OrderImportsResult struct {
+	// Newest first.
+	Imports []OrderImport `json:"imports"`
+}
+
 type Owed struct {
 	// Amount that a payment for the month settles: all commissions that can be paid up to
 	// the end of the month, including those from earlier months. Negative: orders were
@@ -4204,6 +4300,19 @@ type SignSlotResult struct {
 	Token string `json:"token"`
 }
 
+type SkippedOrders struct {
+	// Number of orders, or of rows that belong to none.
+	Count int `json:"count"`
+	// What is wrong with the first; absent: it is not a mistake.
+	Detail string `json:"detail,omitempty"`
+	// One of total, heading, unpaid, cancelled, refunded, unknown_state, unclear_refund,
+	// no_number, no_date, bad_date, ambiguous_date, bad_amount, ambiguous_amount,
+	// bad_currency, contradiction, invalid.
+	Reason string `json:"reason"`
+	// Lines of the first 20.
+	Rows []int `json:"rows"`
+}
+
 type SlotView struct {
 	Domain string `json:"domain"`
 	// Whether visitors get the live code's page: it is neither paused nor ended.
@@ -4564,6 +4673,11 @@ type URLMove struct {
 type UndoneKit struct {
 	// Links and campaigns that were kept because somebody has changed them since.
 	Left []string `json:"left"`
+}
+
+type UnknownText struct {
+	Orders int    `json:"orders"`
+	Text   string `json:"text"`
 }
 
 type UpdateSlotInput struct {

@@ -84,6 +84,7 @@ const (
 
 	RecipientsVersion  = 8 // campaigns have their own recipients of reports
 	formerTopicVersion = 8 // live codes know the former names of their topics
+	OrderImportVersion = 8 // imports of orders are recorded and can be undone; they cancel orders and name partners
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})

@@ -53,6 +53,10 @@
 //	$ t domain                Tiers
 //	$ k domain                                  domains whose customers' ids are made with a key of their own
 //	$ p name 00 day(2) id(16) Commission        of a partner, by the order
+//	$ u id(8)                 OrderImport
+//	$ v                       id(8)             of the last import of orders
+//	$ j id(8) s id(16)        SaleBefore        what undoing that import restores
+//	$ j id(8) t number(4)     CustomerBefore
 //	= name                    rev Partner
 //	d name 00 path            rev feed.DomainFile served by a domain at a path
 //	p name                    number(8)         number of a domain's links that match paths below their slugs

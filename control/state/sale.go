@@ -64,9 +64,13 @@ func (a *applier) addSales(op *statepb.AddSales) (*statepb.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	if refused, err := a.countImported(op); refused != nil || err != nil {
+		return refused, err
+	}
 	var foreign []uint32
 	for i, reported := range op.GetSales() {
 		sale := proto.CloneOf(reported)
+		sale.ImportId = op.GetImportId()
 		belongs := true
 		if placed && sale.GetVisitor() == 0 {
 			belongs, err = a.identifySale(sale, op.GetSpace())
@@ -87,7 +91,9 @@ func (a *applier) addSales(op *statepb.AddSales) (*statepb.Outcome, error) {
 			known++
 		}
 	}
-	if err := errors.Join(sums.store(a), a.noteCustomers(0, len(op.GetSales())), a.expireSales(maxSalesExpired*len(op.GetSales()))); err != nil {
+	count := len(op.GetSales())
+	err = errors.Join(sums.store(a), a.noteCustomers(0, count), a.expireSales(maxSalesExpired*count), a.expireImport())
+	if err != nil {
 		return nil, err
 	}
 	out := a.done()
@@ -105,6 +111,12 @@ func (a *applier) addSale(sale *feedpb.Sale, space string, sums changedSums) (kn
 		return false, err
 	}
 	known = old != nil
+	if sale.GetCancels() && !known {
+		return false, nil
+	}
+	if err := a.rememberSale(sale, old); err != nil {
+		return false, err
+	}
 	if !sale.GetConfirmed() {
 		sale.Told = sale.GetAt()
 	}
@@ -125,24 +137,29 @@ func (a *applier) addSale(sale *feedpb.Sale, space string, sums changedSums) (kn
 	} else if !bytes.Equal(clicked, sale.GetClick()) {
 		err = a.noteClick(sale)
 	}
-	if err == nil && !bytes.Equal(clicked, sale.GetClick()) {
+	if err == nil && !sale.GetNamed() && !bytes.Equal(clicked, sale.GetClick()) {
 		err = a.findPartner(sale)
 	}
 	if err != nil {
 		return false, err
 	}
+	return known, errors.Join(a.noteCommission(sale, ending, noted), a.storeSale(sale, sums))
+}
+
+// storeSale stores a sale and adds it to its sum. It clears the fields that are only in the key.
+func (a *applier) storeSale(sale *feedpb.Sale, sums changedSums) error {
 	o := originOf(sale)
 	place := placeOf(sale, o)
 	a.batch.Set(key(prefixSale, []byte{salePlace}, sale.GetId()), place)
-	if err := errors.Join(a.noteCommission(sale, ending, noted), sums.add(a.batch, sale, 1)); err != nil {
-		return false, err
+	if err := sums.add(a.batch, sale, 1); err != nil {
+		return err
 	}
 	at := key(prefixSale, []byte{saleAt}, place, sale.GetId())
 	if sale.GetDomain() == string(o.Link.Domain) {
 		sale.Domain = ""
 	}
 	sale.Id, sale.Day, sale.Customer, sale.Ending = nil, 0, nil, ""
-	return known, a.setPlain(at, sale)
+	return a.setPlain(at, sale)
 }
 
 // claimTime is how many seconds before or after an order a browser reports it, at most. Whoever guesses its number can do
@@ -168,6 +185,16 @@ func clickKnown(sale *feedpb.Sale, at int64) int {
 
 // completeSale adds to a known sale what another report of it says.
 func completeSale(old, sale *feedpb.Sale) {
+	if sale.GetConfirmed() {
+		old.ImportId = sale.GetImportId()
+	}
+	if sale.GetCancels() {
+		old.Refunded = max(old.GetRefunded(), old.GetValue(), 1) // An order without a value must not count either.
+		return
+	}
+	if sale.GetNamed() && old.GetPartner() == "" {
+		old.Partner, old.Named = sale.GetPartner(), true
+	}
 	ordered := sale.GetConfirmed() && (sale.GetValue() > 0 || sale.GetRefunded() == 0)
 	if ordered && (!old.GetConfirmed() || old.GetValue() == 0 && old.GetRefunded() > 0) { // a browser or a refund came first
 		if !sale.GetDated() || sale.GetDay() != old.GetDay() { // a browser knows the time of that day

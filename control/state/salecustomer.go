@@ -31,8 +31,8 @@ const (
 // ones, whose links have been sent.
 const CustomerRange = 1 << 22
 
-// maxOpened is how many visits of a customer are remembered.
-const maxOpened = 16
+// MaxOpened is how many visits of a customer are remembered.
+const MaxOpened = 16
 
 // customerIDKey has a hash, since ids are long if they stand for phone numbers.
 func customerIDKey(domain, id string) []byte {
@@ -196,7 +196,7 @@ func (a *applier) noteBuyer(sale *feedpb.Sale, space string) error {
 	if sale.Customer = nil; id == "" {
 		return nil
 	}
-	number, c, err := a.customer(sale.GetDomain(), id)
+	number, c, err := a.customerFor(sale.GetDomain(), id, sale.GetImportId())
 	if err != nil {
 		return err
 	}
@@ -243,6 +243,9 @@ func (a *applier) noteClick(sale *feedpb.Sale) error {
 	if err != nil || len(c.GetIds()) == 0 || clickKnown(sale, sale.GetAt()) <= clickGuessed { // they were forgotten, or it is uncertain
 		return err
 	}
+	if err := a.rememberCustomer(number, c, sale.GetImportId(), true); err != nil {
+		return err
+	}
 	c.Click = lastClick(c, sale)
 	return a.setPlain(customerKey(number), c)
 }
@@ -259,6 +262,7 @@ func (a *applier) noteVisit(visit *feedpb.Sale) error {
 	}
 	c.Last, c.Days = addDays(c.GetLast(), c.GetDays(), uint32(visit.GetAt()/(24*60*60)), 1)
 	c.Opened = addOpened(c.GetOpened(), visit.GetClick())
+	c.ImportId = 0
 	return a.setPlain(customerKey(number), c)
 }
 
@@ -267,7 +271,7 @@ func addOpened(opened [][]byte, more ...[]byte) [][]byte {
 	opened = append(opened, more...)
 	slices.SortFunc(opened, bytes.Compare)
 	opened = slices.CompactFunc(opened, bytes.Equal)
-	return opened[max(0, len(opened)-maxOpened):]
+	return opened[max(0, len(opened)-MaxOpened):]
 }
 
 // addDays adds days, of which the lowest bit is the last, to others.
@@ -284,7 +288,7 @@ func (a *applier) changeCustomers(op *statepb.ChangeCustomers) (*statepb.Outcome
 	for _, id := range op.GetIds() {
 		number, err := CustomerNumber(a.batch, op.GetDomain(), id)
 		if op.GetChange() == statepb.ChangeCustomers_CHANGE_UNSPECIFIED {
-			_, _, err = a.customer(op.GetDomain(), id)
+			_, _, err = a.customerFor(op.GetDomain(), id, 0)
 		} else if number != 0 && !slices.Contains(known, number) {
 			known = append(known, number)
 		}
@@ -349,5 +353,6 @@ func (a *applier) mergeCustomer(number, into uint32) error {
 	c.Ids, c.Was = append(c.GetIds(), gone.GetIds()...), append(append(c.GetWas(), gone.GetWas()...), number)
 	c.Bought, c.Click, c.Opened = max(c.GetBought(), gone.GetBought()), lastClick(c, gone), addOpened(c.GetOpened(), gone.GetOpened()...)
 	c.Last, c.Days = addDays(c.GetLast(), c.GetDays(), gone.GetLast(), gone.GetDays())
+	c.ImportId = 0
 	return errors.Join(a.setPlain(customerKey(into), c), a.setPlain(customerKey(number), &statepb.Customer{Into: into}))
 }

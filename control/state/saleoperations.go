@@ -21,6 +21,30 @@ var saleOperations = operationTable{
 		version:     saleVersion,
 		versionOf:   salesVersion,
 	},
+	"import_orders": {
+		apply: callOn(
+			(*statepb.Operation).GetImportOrders, (*statepb.ImportOrders).GetRecord, (*applier).importOrders,
+		),
+		domains: func(op *statepb.Operation) []string { return op.GetImportOrders().GetRecord().GetDomains() },
+		summary: func(op *statepb.Operation, _ change) string {
+			return strconv.Itoa(int(op.GetImportOrders().GetRecord().GetOrders()))
+		},
+		version: OrderImportVersion,
+	},
+	"undo_order_import": {
+		apply: call((*statepb.Operation).GetUndoOrderImport, (*applier).undoOrderImport),
+		touches: func(op *statepb.Operation) entity {
+			return named(strconv.FormatUint(op.GetUndoOrderImport().GetId(), 10))
+		},
+		domains: func(op *statepb.Operation) []string { return op.GetUndoOrderImport().GetDomains() },
+		version: OrderImportVersion,
+	},
+	"revert_orders": {
+		apply:     call((*statepb.Operation).GetRevertOrders, (*applier).revertOrders),
+		domains:   func(op *statepb.Operation) []string { return op.GetRevertOrders().GetDomains() },
+		unaudited: true,
+		version:   OrderImportVersion,
+	},
 	"change_customers": {
 		apply:   call((*statepb.Operation).GetChangeCustomers, (*applier).changeCustomers),
 		domains: func(op *statepb.Operation) []string { return []string{op.GetChangeCustomers().GetDomain()} },

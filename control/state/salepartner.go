@@ -182,11 +182,7 @@ func (a *applier) noteCommission(sale *feedpb.Sale, ending string, noted []byte)
 	if p, err := GetPartner(a.batch, sale.GetPartner()); p == nil {
 		return err
 	}
-	more := sale.GetRefunded()
-	for _, r := range c.GetRefunds() {
-		more -= r.GetValue()
-	}
-	if more > 0 {
+	if more := sale.GetRefunded() - refundsOf(c); more > 0 {
 		c.Refunds = append(c.GetRefunds(), &statepb.CommissionRefund{At: a.command.GetTime() / int64(time.Second), Value: more})
 	}
 	if ending != "" {
@@ -194,6 +190,10 @@ func (a *applier) noteCommission(sale *feedpb.Sale, ending string, noted []byte)
 	}
 	clicked, err := clicks.OriginTime(sale.GetClick())
 	at, claimed := commissionKey(sale.GetPartner(), sale), clickKnown(sale, sale.GetAt()) == clickClaimed
+	c.Named = sale.GetNamed()
+	if sale.GetNamed() {
+		clicked, claimed, err = sale.GetAt(), false, nil
+	}
 	if !bytes.Equal(at, noted) || c.GetValue() != sale.GetValue() || c.GetConfirmed() != sale.GetConfirmed() || c.GetClaimed() != claimed {
 		c.Since = a.command.GetTime()
 	}

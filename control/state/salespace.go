@@ -2,6 +2,7 @@ package state
 
 import (
 	"crypto/sha256"
+	"slices"
 
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed/feedpb"
@@ -106,7 +107,12 @@ func SpaceOfClick(r raftstore.Reader, click []byte) (string, bool, error) {
 }
 
 func salesVersion(op *statepb.Operation) uint32 {
-	if op.GetAddSales().GetSpace() != "" {
+	add := op.GetAddSales()
+	needsImports := func(sale *feedpb.Sale) bool { return sale.GetNamed() || sale.GetCancels() }
+	if add.GetImportId() != 0 || slices.ContainsFunc(add.GetSales(), needsImports) {
+		return OrderImportVersion
+	}
+	if add.GetSpace() != "" {
 		return PlacesVersion
 	}
 	return 1

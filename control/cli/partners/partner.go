@@ -12,6 +12,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
+	"suodi/control/protocol/sales"
 )
 
 // Command returns the command partner.
@@ -81,7 +82,7 @@ func setCommand(c *command.Line, partners command.Objects[client.Partner]) *cobr
 func sums(values []client.Value) string {
 	var all []string
 	for _, v := range values {
-		all = append(all, strings.TrimSpace(fmt.Sprintf("%.2f %s", v.Amount, v.Currency)))
+		all = append(all, sales.FormatMoney(v.Amount, v.Currency))
 	}
 	return strings.Join(all, " + ")
 }

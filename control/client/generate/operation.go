@@ -25,7 +25,7 @@ var safe = map[string]bool{
 // are carried out twice: notOnce in control/api's tests has the reasons.
 var repeatable = map[string]bool{
 	"cancel-edit": true, "cancel-import": true, "end-session": true, "end-sessions": true, "finalize-cluster": true, "remove-node": true, "renew-live-links": true,
-	"set-voters": true,
+	"set-voters": true, "undo-conversion-import": true,
 }
 
 // uploads are how long the API gives the bodies of operations to arrive, where that is
@@ -37,7 +37,7 @@ var uploads = map[string]string{"create-links": "time.Minute"}
 // only with the first links.
 var endless = map[string]bool{
 	"import-links": true, "edit-links": true, "undo-edit": true, "edit-blocklist": true, "put-blocklist": true, "put-list": true, "purge-trash": true, "verify-audit": true,
-	"export-links": true, "export-clicks": true,
+	"export-links": true, "export-clicks": true, "import-conversions": true, "undo-conversion-import": true,
 }
 
 // ofChange are the parameters that client.Change contains.

@@ -140,7 +140,8 @@ func TestClusterScript(t *testing.T) {
 				"WASM":       wasm, // for its test modules
 				"SUODI_ADDR": server.APIURL(), "SUODI_TOKEN": server.Token(), "CONTROL_DATA": filepath.Join(env.Cd, ".control"),
 				"PROGRAM": program, "TZ": "UTC", "GORACE": quickRace, "STRANGER": stranger(env),
-				"DOWN": "127.0.0.1:1", // no listener
+				"DOWN":  "127.0.0.1:1", // no listener
+				"TODAY": time.Now().UTC().Format(time.DateOnly),
 			} {
 				env.Setenv(name, value)
 			}

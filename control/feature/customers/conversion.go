@@ -15,9 +15,6 @@ import (
 // send faster than it stores, the others are refused at once; else all would wait until nobody listens any more.
 const MaxReporting = 500
 
-// foreignOrder says why a report was not used.
-const foreignOrder = "an order with this number came through a link in another space, so this report changed nothing; give each shop a token that is limited to its space"
-
 type createConversionInput struct {
 	endpoint.WriteInput
 	Body struct {
@@ -93,7 +90,7 @@ func (s *Service) createConversion(ctx context.Context, in *createConversionInpu
 		out.Body.Known = true
 	}
 	if len(outcome.GetForeign()) > 0 {
-		out.Body.Ignored = endpoint.ToReader(ctx, foreignOrder)
+		out.Body.Ignored = endpoint.ToReader(ctx, orders.ErrForeign.Error())
 	}
 	return out, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/customers/orderfile"
+	"suodi/control/feature/customers/orders"
 )
 
 // Service answers the feature's requests.
@@ -30,6 +31,7 @@ func (s *Service) Register(to *endpoint.Operations) {
 	to.Explain(problemOf)
 	s.registerConversions(to)
 	s.registerConversionFiles(to)
+	s.registerOrderImports(to)
 	s.registerTiers(to)
 	s.registerCustomerList(to)
 	s.registerCustomerLinks(to)
@@ -39,8 +41,14 @@ func (s *Service) Register(to *endpoint.Operations) {
 // problemOf gives the errors of the feature's rules their status.
 func problemOf(err error) *huma.ErrorModel {
 	var file *orderfile.FileError
-	if errors.As(err, &file) {
+	var newer *orders.NewerImportError
+	switch {
+	case errors.As(err, &file):
 		return endpoint.Problem(http.StatusUnprocessableEntity, file.Error())
+	case errors.As(err, &newer):
+		return endpoint.Problem(http.StatusConflict, newer.Error())
+	case errors.Is(err, orders.ErrNoImport):
+		return endpoint.Problem(http.StatusNotFound, orders.ErrNoImport.Error())
 	}
 	return nil
 }

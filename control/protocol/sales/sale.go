@@ -6,8 +6,6 @@ import (
 	"math"
 	"time"
 
-	"golang.org/x/text/currency"
-
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -62,11 +60,11 @@ func (r Report) Check(clickKey []byte, standard string) (*feedpb.Sale, *link.Fie
 		}
 	}
 	if r.Currency != "" {
-		unit, err := currency.ParseISO(r.Currency)
-		if err != nil {
+		code, known := ParseCurrency(r.Currency)
+		if !known {
 			return nil, link.Refuse("currency", r.Currency, "is not a currency", "use a three-letter code, such as EUR")
 		}
-		sale.Currency = unit.String()
+		sale.Currency = code
 	}
 	sale.Name, sale.Value, sale.Refunded = r.Name, int64(math.Round(r.Value*Scale)), int64(math.Round(r.Refunded*Scale))
 	clicked := int64(0)

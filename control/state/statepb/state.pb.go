@@ -359,6 +359,55 @@ func (Happened) EnumDescriptor() ([]byte, []int) {
 	return file_state_statepb_state_proto_rawDescGZIP(), []int{3}
 }
 
+type OrderImport_Status int32
+
+const (
+	OrderImport_STATUS_UNSPECIFIED OrderImport_Status = 0 // in force
+	OrderImport_STATUS_UNDOING     OrderImport_Status = 1
+	OrderImport_STATUS_UNDONE      OrderImport_Status = 2
+)
+
+// Enum value maps for OrderImport_Status.
+var (
+	OrderImport_Status_name = map[int32]string{
+		0: "STATUS_UNSPECIFIED",
+		1: "STATUS_UNDOING",
+		2: "STATUS_UNDONE",
+	}
+	OrderImport_Status_value = map[string]int32{
+		"STATUS_UNSPECIFIED": 0,
+		"STATUS_UNDOING":     1,
+		"STATUS_UNDONE":      2,
+	}
+)
+
+func (x OrderImport_Status) Enum() *OrderImport_Status {
+	p := new(OrderImport_Status)
+	*p = x
+	return p
+}
+
+func (x OrderImport_Status) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (OrderImport_Status) Descriptor() protoreflect.EnumDescriptor {
+	return file_state_statepb_state_proto_enumTypes[4].Descriptor()
+}
+
+func (OrderImport_Status) Type() protoreflect.EnumType {
+	return &file_state_statepb_state_proto_enumTypes[4]
+}
+
+func (x OrderImport_Status) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use OrderImport_Status.Descriptor instead.
+func (OrderImport_Status) EnumDescriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{67, 0}
+}
+
 type ChangeCustomers_Change int32
 
 const (
@@ -392,11 +441,11 @@ func (x ChangeCustomers_Change) String() string {
 }
 
 func (ChangeCustomers_Change) Descriptor() protoreflect.EnumDescriptor {
-	return file_state_statepb_state_proto_enumTypes[4].Descriptor()
+	return file_state_statepb_state_proto_enumTypes[5].Descriptor()
 }
 
 func (ChangeCustomers_Change) Type() protoreflect.EnumType {
-	return &file_state_statepb_state_proto_enumTypes[4]
+	return &file_state_statepb_state_proto_enumTypes[5]
 }
 
 func (x ChangeCustomers_Change) Number() protoreflect.EnumNumber {
@@ -405,7 +454,7 @@ func (x ChangeCustomers_Change) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ChangeCustomers_Change.Descriptor instead.
 func (ChangeCustomers_Change) EnumDescriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{64, 0}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{70, 0}
 }
 
 // Command is one Raft entry: operations that are applied together, in order,
@@ -734,6 +783,9 @@ type Operation struct {
 	//	*Operation_PutCampaign
 	//	*Operation_DeleteCampaign
 	//	*Operation_AddSales
+	//	*Operation_ImportOrders
+	//	*Operation_UndoOrderImport
+	//	*Operation_RevertOrders
 	//	*Operation_PutShare
 	//	*Operation_DeleteShare
 	//	*Operation_Announce
@@ -1625,6 +1677,33 @@ func (x *Operation) GetAddSales() *AddSales {
 	return nil
 }
 
+func (x *Operation) GetImportOrders() *ImportOrders {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_ImportOrders); ok {
+			return x.ImportOrders
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetUndoOrderImport() *UndoOrderImport {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_UndoOrderImport); ok {
+			return x.UndoOrderImport
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetRevertOrders() *RevertOrders {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_RevertOrders); ok {
+			return x.RevertOrders
+		}
+	}
+	return nil
+}
+
 func (x *Operation) GetPutShare() *PutShare {
 	if x != nil {
 		if x, ok := x.Operation.(*Operation_PutShare); ok {
@@ -2109,6 +2188,18 @@ type Operation_AddSales struct {
 	AddSales *AddSales `protobuf:"bytes,432,opt,name=add_sales,json=addSales,proto3,oneof"`
 }
 
+type Operation_ImportOrders struct {
+	ImportOrders *ImportOrders `protobuf:"bytes,1200,opt,name=import_orders,json=importOrders,proto3,oneof"`
+}
+
+type Operation_UndoOrderImport struct {
+	UndoOrderImport *UndoOrderImport `protobuf:"bytes,1201,opt,name=undo_order_import,json=undoOrderImport,proto3,oneof"`
+}
+
+type Operation_RevertOrders struct {
+	RevertOrders *RevertOrders `protobuf:"bytes,1202,opt,name=revert_orders,json=revertOrders,proto3,oneof"`
+}
+
 type Operation_PutShare struct {
 	PutShare *PutShare `protobuf:"bytes,433,opt,name=put_share,json=putShare,proto3,oneof"`
 }
@@ -2342,6 +2433,12 @@ func (*Operation_PutCampaign) isOperation_Operation() {}
 func (*Operation_DeleteCampaign) isOperation_Operation() {}
 
 func (*Operation_AddSales) isOperation_Operation() {}
+
+func (*Operation_ImportOrders) isOperation_Operation() {}
+
+func (*Operation_UndoOrderImport) isOperation_Operation() {}
+
+func (*Operation_RevertOrders) isOperation_Operation() {}
 
 func (*Operation_PutShare) isOperation_Operation() {}
 
@@ -6056,7 +6153,8 @@ func (x *Announce) GetCampaign() string {
 type AddSales struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Sales         []*feedpb.Sale         `protobuf:"bytes,1,rep,name=sales,proto3" json:"sales,omitempty"`
-	Space         string                 `protobuf:"bytes,1100,opt,name=space,proto3" json:"space,omitempty"` // that the token of the report is limited to; empty: none
+	Space         string                 `protobuf:"bytes,1100,opt,name=space,proto3" json:"space,omitempty"`                        // that the token of the report is limited to; empty: none
+	ImportId      uint64                 `protobuf:"varint,1200,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"` // of the import that they are part of; 0: none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6105,6 +6203,451 @@ func (x *AddSales) GetSpace() string {
 	return ""
 }
 
+func (x *AddSales) GetImportId() uint64 {
+	if x != nil {
+		return x.ImportId
+	}
+	return 0
+}
+
+// ImportOrders begins an import, whose orders follow in AddSales. Its outcome has the import with its id.
+type ImportOrders struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Record        *OrderImport           `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportOrders) Reset() {
+	*x = ImportOrders{}
+	mi := &file_state_statepb_state_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportOrders) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportOrders) ProtoMessage() {}
+
+func (x *ImportOrders) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportOrders.ProtoReflect.Descriptor instead.
+func (*ImportOrders) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *ImportOrders) GetRecord() *OrderImport {
+	if x != nil {
+		return x.Record
+	}
+	return nil
+}
+
+// UndoOrderImport begins to undo an import. RevertOrders does the work.
+type UndoOrderImport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Domains       []string               `protobuf:"bytes,2,rep,name=domains,proto3" json:"domains,omitempty"` // of the import
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UndoOrderImport) Reset() {
+	*x = UndoOrderImport{}
+	mi := &file_state_statepb_state_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UndoOrderImport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UndoOrderImport) ProtoMessage() {}
+
+func (x *UndoOrderImport) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UndoOrderImport.ProtoReflect.Descriptor instead.
+func (*UndoOrderImport) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *UndoOrderImport) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *UndoOrderImport) GetDomains() []string {
+	if x != nil {
+		return x.Domains
+	}
+	return nil
+}
+
+// RevertOrders undoes some of the changes of an import that is being undone. Its outcome has the import.
+type RevertOrders struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Domains       []string               `protobuf:"bytes,2,rep,name=domains,proto3" json:"domains,omitempty"` // of the import
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RevertOrders) Reset() {
+	*x = RevertOrders{}
+	mi := &file_state_statepb_state_proto_msgTypes[66]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RevertOrders) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RevertOrders) ProtoMessage() {}
+
+func (x *RevertOrders) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[66]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RevertOrders.ProtoReflect.Descriptor instead.
+func (*RevertOrders) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{66}
+}
+
+func (x *RevertOrders) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *RevertOrders) GetDomains() []string {
+	if x != nil {
+		return x.Domains
+	}
+	return nil
+}
+
+// OrderImport is a table of orders that was imported.
+type OrderImport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`                                // later ones have greater ids
+	File          string                 `protobuf:"bytes,2,opt,name=file,proto3" json:"file,omitempty"`                             // its name
+	Domains       []string               `protobuf:"bytes,3,rep,name=domains,proto3" json:"domains,omitempty"`                       // of its orders
+	Space         string                 `protobuf:"bytes,4,opt,name=space,proto3" json:"space,omitempty"`                           // as in AddSales
+	CreatedAt     int64                  `protobuf:"varint,5,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
+	CreatedBy     string                 `protobuf:"bytes,6,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	Orders        uint32                 `protobuf:"varint,7,opt,name=orders,proto3" json:"orders,omitempty"`                    // that count
+	Sums          []*SaleSum             `protobuf:"bytes,8,rep,name=sums,proto3" json:"sums,omitempty"`                         // their value, by currency
+	FirstDay      string                 `protobuf:"bytes,9,opt,name=first_day,json=firstDay,proto3" json:"first_day,omitempty"` // such as 2026-12-01
+	LastDay       string                 `protobuf:"bytes,10,opt,name=last_day,json=lastDay,proto3" json:"last_day,omitempty"`
+	Reports       uint32                 `protobuf:"varint,11,opt,name=reports,proto3" json:"reports,omitempty"` // how many sales it has, with refunds and cancellations
+	Stored        uint32                 `protobuf:"varint,12,opt,name=stored,proto3" json:"stored,omitempty"`   // how many of these have arrived
+	Status        OrderImport_Status     `protobuf:"varint,13,opt,name=status,proto3,enum=suodi.state.v1.OrderImport_Status" json:"status,omitempty"`
+	Removed       uint32                 `protobuf:"varint,14,opt,name=removed,proto3" json:"removed,omitempty"`   // sales that undoing deleted,
+	Restored      uint32                 `protobuf:"varint,15,opt,name=restored,proto3" json:"restored,omitempty"` // put back as they were,
+	Kept          uint32                 `protobuf:"varint,16,opt,name=kept,proto3" json:"kept,omitempty"`         // or left, because they had been reported again
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OrderImport) Reset() {
+	*x = OrderImport{}
+	mi := &file_state_statepb_state_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OrderImport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OrderImport) ProtoMessage() {}
+
+func (x *OrderImport) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OrderImport.ProtoReflect.Descriptor instead.
+func (*OrderImport) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{67}
+}
+
+func (x *OrderImport) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *OrderImport) GetFile() string {
+	if x != nil {
+		return x.File
+	}
+	return ""
+}
+
+func (x *OrderImport) GetDomains() []string {
+	if x != nil {
+		return x.Domains
+	}
+	return nil
+}
+
+func (x *OrderImport) GetSpace() string {
+	if x != nil {
+		return x.Space
+	}
+	return ""
+}
+
+func (x *OrderImport) GetCreatedAt() int64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *OrderImport) GetCreatedBy() string {
+	if x != nil {
+		return x.CreatedBy
+	}
+	return ""
+}
+
+func (x *OrderImport) GetOrders() uint32 {
+	if x != nil {
+		return x.Orders
+	}
+	return 0
+}
+
+func (x *OrderImport) GetSums() []*SaleSum {
+	if x != nil {
+		return x.Sums
+	}
+	return nil
+}
+
+func (x *OrderImport) GetFirstDay() string {
+	if x != nil {
+		return x.FirstDay
+	}
+	return ""
+}
+
+func (x *OrderImport) GetLastDay() string {
+	if x != nil {
+		return x.LastDay
+	}
+	return ""
+}
+
+func (x *OrderImport) GetReports() uint32 {
+	if x != nil {
+		return x.Reports
+	}
+	return 0
+}
+
+func (x *OrderImport) GetStored() uint32 {
+	if x != nil {
+		return x.Stored
+	}
+	return 0
+}
+
+func (x *OrderImport) GetStatus() OrderImport_Status {
+	if x != nil {
+		return x.Status
+	}
+	return OrderImport_STATUS_UNSPECIFIED
+}
+
+func (x *OrderImport) GetRemoved() uint32 {
+	if x != nil {
+		return x.Removed
+	}
+	return 0
+}
+
+func (x *OrderImport) GetRestored() uint32 {
+	if x != nil {
+		return x.Restored
+	}
+	return 0
+}
+
+func (x *OrderImport) GetKept() uint32 {
+	if x != nil {
+		return x.Kept
+	}
+	return 0
+}
+
+// SaleBefore is what an import found when it reported a sale.
+type SaleBefore struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sale          *feedpb.Sale           `protobuf:"bytes,1,opt,name=sale,proto3" json:"sale,omitempty"` // absent: there was none
+	Paid          *Commission            `protobuf:"bytes,2,opt,name=paid,proto3" json:"paid,omitempty"` // its commission, if that had been paid
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SaleBefore) Reset() {
+	*x = SaleBefore{}
+	mi := &file_state_statepb_state_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SaleBefore) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SaleBefore) ProtoMessage() {}
+
+func (x *SaleBefore) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SaleBefore.ProtoReflect.Descriptor instead.
+func (*SaleBefore) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{68}
+}
+
+func (x *SaleBefore) GetSale() *feedpb.Sale {
+	if x != nil {
+		return x.Sale
+	}
+	return nil
+}
+
+func (x *SaleBefore) GetPaid() *Commission {
+	if x != nil {
+		return x.Paid
+	}
+	return nil
+}
+
+// CustomerBefore is what an import found of a customer. It has no id, so that it cannot bring back who was forgotten.
+type CustomerBefore struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Existed       bool                   `protobuf:"varint,1,opt,name=existed,proto3" json:"existed,omitempty"`
+	Click         []byte                 `protobuf:"bytes,2,opt,name=click,proto3" json:"click,omitempty"` // the fields of Customer that orders change
+	Bought        uint32                 `protobuf:"varint,3,opt,name=bought,proto3" json:"bought,omitempty"`
+	ImportId      uint64                 `protobuf:"varint,4,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CustomerBefore) Reset() {
+	*x = CustomerBefore{}
+	mi := &file_state_statepb_state_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CustomerBefore) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CustomerBefore) ProtoMessage() {}
+
+func (x *CustomerBefore) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CustomerBefore.ProtoReflect.Descriptor instead.
+func (*CustomerBefore) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *CustomerBefore) GetExisted() bool {
+	if x != nil {
+		return x.Existed
+	}
+	return false
+}
+
+func (x *CustomerBefore) GetClick() []byte {
+	if x != nil {
+		return x.Click
+	}
+	return nil
+}
+
+func (x *CustomerBefore) GetBought() uint32 {
+	if x != nil {
+		return x.Bought
+	}
+	return 0
+}
+
+func (x *CustomerBefore) GetImportId() uint64 {
+	if x != nil {
+		return x.ImportId
+	}
+	return 0
+}
+
 // ChangeCustomers adds customers, so that links can be made for them, or changes what is known of them.
 type ChangeCustomers struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6117,7 +6660,7 @@ type ChangeCustomers struct {
 
 func (x *ChangeCustomers) Reset() {
 	*x = ChangeCustomers{}
-	mi := &file_state_statepb_state_proto_msgTypes[64]
+	mi := &file_state_statepb_state_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6129,7 +6672,7 @@ func (x *ChangeCustomers) String() string {
 func (*ChangeCustomers) ProtoMessage() {}
 
 func (x *ChangeCustomers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[64]
+	mi := &file_state_statepb_state_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6142,7 +6685,7 @@ func (x *ChangeCustomers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeCustomers.ProtoReflect.Descriptor instead.
 func (*ChangeCustomers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{64}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ChangeCustomers) GetDomain() string {
@@ -6177,7 +6720,7 @@ type PutTiers struct {
 
 func (x *PutTiers) Reset() {
 	*x = PutTiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[65]
+	mi := &file_state_statepb_state_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6189,7 +6732,7 @@ func (x *PutTiers) String() string {
 func (*PutTiers) ProtoMessage() {}
 
 func (x *PutTiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[65]
+	mi := &file_state_statepb_state_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6202,7 +6745,7 @@ func (x *PutTiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTiers.ProtoReflect.Descriptor instead.
 func (*PutTiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{65}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *PutTiers) GetDomain() string {
@@ -6231,7 +6774,7 @@ type PutPartner struct {
 
 func (x *PutPartner) Reset() {
 	*x = PutPartner{}
-	mi := &file_state_statepb_state_proto_msgTypes[66]
+	mi := &file_state_statepb_state_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6243,7 +6786,7 @@ func (x *PutPartner) String() string {
 func (*PutPartner) ProtoMessage() {}
 
 func (x *PutPartner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[66]
+	mi := &file_state_statepb_state_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6256,7 +6799,7 @@ func (x *PutPartner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutPartner.ProtoReflect.Descriptor instead.
 func (*PutPartner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{66}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *PutPartner) GetPartner() *Partner {
@@ -6290,7 +6833,7 @@ type DeletePartner struct {
 
 func (x *DeletePartner) Reset() {
 	*x = DeletePartner{}
-	mi := &file_state_statepb_state_proto_msgTypes[67]
+	mi := &file_state_statepb_state_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6302,7 +6845,7 @@ func (x *DeletePartner) String() string {
 func (*DeletePartner) ProtoMessage() {}
 
 func (x *DeletePartner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[67]
+	mi := &file_state_statepb_state_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6315,7 +6858,7 @@ func (x *DeletePartner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletePartner.ProtoReflect.Descriptor instead.
 func (*DeletePartner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{67}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *DeletePartner) GetName() string {
@@ -6345,7 +6888,7 @@ type SettleCommissions struct {
 
 func (x *SettleCommissions) Reset() {
 	*x = SettleCommissions{}
-	mi := &file_state_statepb_state_proto_msgTypes[68]
+	mi := &file_state_statepb_state_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6357,7 +6900,7 @@ func (x *SettleCommissions) String() string {
 func (*SettleCommissions) ProtoMessage() {}
 
 func (x *SettleCommissions) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[68]
+	mi := &file_state_statepb_state_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6370,7 +6913,7 @@ func (x *SettleCommissions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleCommissions.ProtoReflect.Descriptor instead.
 func (*SettleCommissions) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{68}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *SettleCommissions) GetPartner() string {
@@ -6414,7 +6957,7 @@ type PutUser struct {
 
 func (x *PutUser) Reset() {
 	*x = PutUser{}
-	mi := &file_state_statepb_state_proto_msgTypes[69]
+	mi := &file_state_statepb_state_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6426,7 +6969,7 @@ func (x *PutUser) String() string {
 func (*PutUser) ProtoMessage() {}
 
 func (x *PutUser) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[69]
+	mi := &file_state_statepb_state_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6439,7 +6982,7 @@ func (x *PutUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutUser.ProtoReflect.Descriptor instead.
 func (*PutUser) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{69}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *PutUser) GetUser() *User {
@@ -6483,7 +7026,7 @@ type RemoveUser struct {
 
 func (x *RemoveUser) Reset() {
 	*x = RemoveUser{}
-	mi := &file_state_statepb_state_proto_msgTypes[70]
+	mi := &file_state_statepb_state_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6495,7 +7038,7 @@ func (x *RemoveUser) String() string {
 func (*RemoveUser) ProtoMessage() {}
 
 func (x *RemoveUser) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[70]
+	mi := &file_state_statepb_state_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6508,7 +7051,7 @@ func (x *RemoveUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveUser.ProtoReflect.Descriptor instead.
 func (*RemoveUser) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{70}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RemoveUser) GetId() string {
@@ -6549,7 +7092,7 @@ type PutReport struct {
 
 func (x *PutReport) Reset() {
 	*x = PutReport{}
-	mi := &file_state_statepb_state_proto_msgTypes[71]
+	mi := &file_state_statepb_state_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6561,7 +7104,7 @@ func (x *PutReport) String() string {
 func (*PutReport) ProtoMessage() {}
 
 func (x *PutReport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[71]
+	mi := &file_state_statepb_state_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6574,7 +7117,7 @@ func (x *PutReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutReport.ProtoReflect.Descriptor instead.
 func (*PutReport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{71}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PutReport) GetReport() *Report {
@@ -6601,7 +7144,7 @@ type DeleteReport struct {
 
 func (x *DeleteReport) Reset() {
 	*x = DeleteReport{}
-	mi := &file_state_statepb_state_proto_msgTypes[72]
+	mi := &file_state_statepb_state_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6613,7 +7156,7 @@ func (x *DeleteReport) String() string {
 func (*DeleteReport) ProtoMessage() {}
 
 func (x *DeleteReport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[72]
+	mi := &file_state_statepb_state_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6626,7 +7169,7 @@ func (x *DeleteReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteReport.ProtoReflect.Descriptor instead.
 func (*DeleteReport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{72}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *DeleteReport) GetName() string {
@@ -6653,7 +7196,7 @@ type PutSpace struct {
 
 func (x *PutSpace) Reset() {
 	*x = PutSpace{}
-	mi := &file_state_statepb_state_proto_msgTypes[73]
+	mi := &file_state_statepb_state_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6665,7 +7208,7 @@ func (x *PutSpace) String() string {
 func (*PutSpace) ProtoMessage() {}
 
 func (x *PutSpace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[73]
+	mi := &file_state_statepb_state_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6678,7 +7221,7 @@ func (x *PutSpace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutSpace.ProtoReflect.Descriptor instead.
 func (*PutSpace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{73}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *PutSpace) GetSpace() *Space {
@@ -6705,7 +7248,7 @@ type DeleteSpace struct {
 
 func (x *DeleteSpace) Reset() {
 	*x = DeleteSpace{}
-	mi := &file_state_statepb_state_proto_msgTypes[74]
+	mi := &file_state_statepb_state_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6717,7 +7260,7 @@ func (x *DeleteSpace) String() string {
 func (*DeleteSpace) ProtoMessage() {}
 
 func (x *DeleteSpace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[74]
+	mi := &file_state_statepb_state_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6730,7 +7273,7 @@ func (x *DeleteSpace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteSpace.ProtoReflect.Descriptor instead.
 func (*DeleteSpace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{74}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *DeleteSpace) GetName() string {
@@ -6756,7 +7299,7 @@ type PutInvitation struct {
 
 func (x *PutInvitation) Reset() {
 	*x = PutInvitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[75]
+	mi := &file_state_statepb_state_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6768,7 +7311,7 @@ func (x *PutInvitation) String() string {
 func (*PutInvitation) ProtoMessage() {}
 
 func (x *PutInvitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[75]
+	mi := &file_state_statepb_state_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6781,7 +7324,7 @@ func (x *PutInvitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutInvitation.ProtoReflect.Descriptor instead.
 func (*PutInvitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{75}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PutInvitation) GetInvitation() *Invitation {
@@ -6800,7 +7343,7 @@ type DeleteInvitation struct {
 
 func (x *DeleteInvitation) Reset() {
 	*x = DeleteInvitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[76]
+	mi := &file_state_statepb_state_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6812,7 +7355,7 @@ func (x *DeleteInvitation) String() string {
 func (*DeleteInvitation) ProtoMessage() {}
 
 func (x *DeleteInvitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[76]
+	mi := &file_state_statepb_state_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6825,7 +7368,7 @@ func (x *DeleteInvitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteInvitation.ProtoReflect.Descriptor instead.
 func (*DeleteInvitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{76}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *DeleteInvitation) GetId() string {
@@ -6845,7 +7388,7 @@ type PutSession struct {
 
 func (x *PutSession) Reset() {
 	*x = PutSession{}
-	mi := &file_state_statepb_state_proto_msgTypes[77]
+	mi := &file_state_statepb_state_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6857,7 +7400,7 @@ func (x *PutSession) String() string {
 func (*PutSession) ProtoMessage() {}
 
 func (x *PutSession) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[77]
+	mi := &file_state_statepb_state_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6870,7 +7413,7 @@ func (x *PutSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutSession.ProtoReflect.Descriptor instead.
 func (*PutSession) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{77}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *PutSession) GetSession() *Token {
@@ -6889,7 +7432,7 @@ type EndSessions struct {
 
 func (x *EndSessions) Reset() {
 	*x = EndSessions{}
-	mi := &file_state_statepb_state_proto_msgTypes[78]
+	mi := &file_state_statepb_state_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6901,7 +7444,7 @@ func (x *EndSessions) String() string {
 func (*EndSessions) ProtoMessage() {}
 
 func (x *EndSessions) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[78]
+	mi := &file_state_statepb_state_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6914,7 +7457,7 @@ func (x *EndSessions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndSessions.ProtoReflect.Descriptor instead.
 func (*EndSessions) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{78}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *EndSessions) GetHashes() [][]byte {
@@ -6935,7 +7478,7 @@ type PutProvider struct {
 
 func (x *PutProvider) Reset() {
 	*x = PutProvider{}
-	mi := &file_state_statepb_state_proto_msgTypes[79]
+	mi := &file_state_statepb_state_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6947,7 +7490,7 @@ func (x *PutProvider) String() string {
 func (*PutProvider) ProtoMessage() {}
 
 func (x *PutProvider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[79]
+	mi := &file_state_statepb_state_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6960,7 +7503,7 @@ func (x *PutProvider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutProvider.ProtoReflect.Descriptor instead.
 func (*PutProvider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{79}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *PutProvider) GetProvider() *Provider {
@@ -6994,7 +7537,7 @@ type DeleteProvider struct {
 
 func (x *DeleteProvider) Reset() {
 	*x = DeleteProvider{}
-	mi := &file_state_statepb_state_proto_msgTypes[80]
+	mi := &file_state_statepb_state_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7006,7 +7549,7 @@ func (x *DeleteProvider) String() string {
 func (*DeleteProvider) ProtoMessage() {}
 
 func (x *DeleteProvider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[80]
+	mi := &file_state_statepb_state_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7019,7 +7562,7 @@ func (x *DeleteProvider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteProvider.ProtoReflect.Descriptor instead.
 func (*DeleteProvider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{80}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *DeleteProvider) GetName() string {
@@ -7045,7 +7588,7 @@ type PutApplicant struct {
 
 func (x *PutApplicant) Reset() {
 	*x = PutApplicant{}
-	mi := &file_state_statepb_state_proto_msgTypes[81]
+	mi := &file_state_statepb_state_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7057,7 +7600,7 @@ func (x *PutApplicant) String() string {
 func (*PutApplicant) ProtoMessage() {}
 
 func (x *PutApplicant) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[81]
+	mi := &file_state_statepb_state_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7070,7 +7613,7 @@ func (x *PutApplicant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutApplicant.ProtoReflect.Descriptor instead.
 func (*PutApplicant) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{81}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *PutApplicant) GetApplicant() *Applicant {
@@ -7090,7 +7633,7 @@ type DeleteApplicant struct {
 
 func (x *DeleteApplicant) Reset() {
 	*x = DeleteApplicant{}
-	mi := &file_state_statepb_state_proto_msgTypes[82]
+	mi := &file_state_statepb_state_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7102,7 +7645,7 @@ func (x *DeleteApplicant) String() string {
 func (*DeleteApplicant) ProtoMessage() {}
 
 func (x *DeleteApplicant) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[82]
+	mi := &file_state_statepb_state_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7115,7 +7658,7 @@ func (x *DeleteApplicant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteApplicant.ProtoReflect.Descriptor instead.
 func (*DeleteApplicant) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{82}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *DeleteApplicant) GetName() string {
@@ -7151,7 +7694,7 @@ type Applicant struct {
 
 func (x *Applicant) Reset() {
 	*x = Applicant{}
-	mi := &file_state_statepb_state_proto_msgTypes[83]
+	mi := &file_state_statepb_state_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7163,7 +7706,7 @@ func (x *Applicant) String() string {
 func (*Applicant) ProtoMessage() {}
 
 func (x *Applicant) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[83]
+	mi := &file_state_statepb_state_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7176,7 +7719,7 @@ func (x *Applicant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Applicant.ProtoReflect.Descriptor instead.
 func (*Applicant) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{83}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Applicant) GetName() string {
@@ -7260,7 +7803,7 @@ type PutMail struct {
 
 func (x *PutMail) Reset() {
 	*x = PutMail{}
-	mi := &file_state_statepb_state_proto_msgTypes[84]
+	mi := &file_state_statepb_state_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7272,7 +7815,7 @@ func (x *PutMail) String() string {
 func (*PutMail) ProtoMessage() {}
 
 func (x *PutMail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[84]
+	mi := &file_state_statepb_state_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7285,7 +7828,7 @@ func (x *PutMail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutMail.ProtoReflect.Descriptor instead.
 func (*PutMail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{84}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *PutMail) GetMail() *Mail {
@@ -7320,7 +7863,7 @@ type PutDomainFile struct {
 
 func (x *PutDomainFile) Reset() {
 	*x = PutDomainFile{}
-	mi := &file_state_statepb_state_proto_msgTypes[85]
+	mi := &file_state_statepb_state_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7332,7 +7875,7 @@ func (x *PutDomainFile) String() string {
 func (*PutDomainFile) ProtoMessage() {}
 
 func (x *PutDomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[85]
+	mi := &file_state_statepb_state_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7345,7 +7888,7 @@ func (x *PutDomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutDomainFile.ProtoReflect.Descriptor instead.
 func (*PutDomainFile) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{85}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *PutDomainFile) GetDomain() string {
@@ -7372,7 +7915,7 @@ type DeleteDomainFile struct {
 
 func (x *DeleteDomainFile) Reset() {
 	*x = DeleteDomainFile{}
-	mi := &file_state_statepb_state_proto_msgTypes[86]
+	mi := &file_state_statepb_state_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7384,7 +7927,7 @@ func (x *DeleteDomainFile) String() string {
 func (*DeleteDomainFile) ProtoMessage() {}
 
 func (x *DeleteDomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[86]
+	mi := &file_state_statepb_state_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7397,7 +7940,7 @@ func (x *DeleteDomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteDomainFile.ProtoReflect.Descriptor instead.
 func (*DeleteDomainFile) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{86}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DeleteDomainFile) GetDomain() string {
@@ -7425,7 +7968,7 @@ type RotateToken struct {
 
 func (x *RotateToken) Reset() {
 	*x = RotateToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[87]
+	mi := &file_state_statepb_state_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7437,7 +7980,7 @@ func (x *RotateToken) String() string {
 func (*RotateToken) ProtoMessage() {}
 
 func (x *RotateToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[87]
+	mi := &file_state_statepb_state_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7450,7 +7993,7 @@ func (x *RotateToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateToken.ProtoReflect.Descriptor instead.
 func (*RotateToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{87}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RotateToken) GetId() string {
@@ -7477,7 +8020,7 @@ type TouchTokens struct {
 
 func (x *TouchTokens) Reset() {
 	*x = TouchTokens{}
-	mi := &file_state_statepb_state_proto_msgTypes[88]
+	mi := &file_state_statepb_state_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7489,7 +8032,7 @@ func (x *TouchTokens) String() string {
 func (*TouchTokens) ProtoMessage() {}
 
 func (x *TouchTokens) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[88]
+	mi := &file_state_statepb_state_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7502,7 +8045,7 @@ func (x *TouchTokens) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TouchTokens.ProtoReflect.Descriptor instead.
 func (*TouchTokens) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{88}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *TouchTokens) GetUses() []*TokenUse {
@@ -7522,7 +8065,7 @@ type TokenUse struct {
 
 func (x *TokenUse) Reset() {
 	*x = TokenUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[89]
+	mi := &file_state_statepb_state_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7534,7 +8077,7 @@ func (x *TokenUse) String() string {
 func (*TokenUse) ProtoMessage() {}
 
 func (x *TokenUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[89]
+	mi := &file_state_statepb_state_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7547,7 +8090,7 @@ func (x *TokenUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenUse.ProtoReflect.Descriptor instead.
 func (*TokenUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{89}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *TokenUse) GetHash() []byte {
@@ -7577,7 +8120,7 @@ type NoteRefused struct {
 
 func (x *NoteRefused) Reset() {
 	*x = NoteRefused{}
-	mi := &file_state_statepb_state_proto_msgTypes[90]
+	mi := &file_state_statepb_state_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7589,7 +8132,7 @@ func (x *NoteRefused) String() string {
 func (*NoteRefused) ProtoMessage() {}
 
 func (x *NoteRefused) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[90]
+	mi := &file_state_statepb_state_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7602,7 +8145,7 @@ func (x *NoteRefused) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteRefused.ProtoReflect.Descriptor instead.
 func (*NoteRefused) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{90}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *NoteRefused) GetRefused() []*AuditEntity {
@@ -7637,7 +8180,7 @@ type KeepAudit struct {
 
 func (x *KeepAudit) Reset() {
 	*x = KeepAudit{}
-	mi := &file_state_statepb_state_proto_msgTypes[91]
+	mi := &file_state_statepb_state_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7649,7 +8192,7 @@ func (x *KeepAudit) String() string {
 func (*KeepAudit) ProtoMessage() {}
 
 func (x *KeepAudit) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[91]
+	mi := &file_state_statepb_state_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7662,7 +8205,7 @@ func (x *KeepAudit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepAudit.ProtoReflect.Descriptor instead.
 func (*KeepAudit) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{91}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *KeepAudit) GetRecords() uint64 {
@@ -7695,7 +8238,7 @@ type BeginImport struct {
 
 func (x *BeginImport) Reset() {
 	*x = BeginImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[92]
+	mi := &file_state_statepb_state_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7707,7 +8250,7 @@ func (x *BeginImport) String() string {
 func (*BeginImport) ProtoMessage() {}
 
 func (x *BeginImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[92]
+	mi := &file_state_statepb_state_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7720,7 +8263,7 @@ func (x *BeginImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginImport.ProtoReflect.Descriptor instead.
 func (*BeginImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{92}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *BeginImport) GetId() string {
@@ -7793,7 +8336,7 @@ type ImportLinks struct {
 
 func (x *ImportLinks) Reset() {
 	*x = ImportLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[93]
+	mi := &file_state_statepb_state_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7805,7 +8348,7 @@ func (x *ImportLinks) String() string {
 func (*ImportLinks) ProtoMessage() {}
 
 func (x *ImportLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[93]
+	mi := &file_state_statepb_state_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7818,7 +8361,7 @@ func (x *ImportLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportLinks.ProtoReflect.Descriptor instead.
 func (*ImportLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{93}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ImportLinks) GetId() string {
@@ -7892,7 +8435,7 @@ type ImportedLink struct {
 
 func (x *ImportedLink) Reset() {
 	*x = ImportedLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[94]
+	mi := &file_state_statepb_state_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7904,7 +8447,7 @@ func (x *ImportedLink) String() string {
 func (*ImportedLink) ProtoMessage() {}
 
 func (x *ImportedLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[94]
+	mi := &file_state_statepb_state_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7917,7 +8460,7 @@ func (x *ImportedLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedLink.ProtoReflect.Descriptor instead.
 func (*ImportedLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{94}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ImportedLink) GetRow() uint64 {
@@ -7955,7 +8498,7 @@ type RowNote struct {
 
 func (x *RowNote) Reset() {
 	*x = RowNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[95]
+	mi := &file_state_statepb_state_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7967,7 +8510,7 @@ func (x *RowNote) String() string {
 func (*RowNote) ProtoMessage() {}
 
 func (x *RowNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[95]
+	mi := &file_state_statepb_state_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7980,7 +8523,7 @@ func (x *RowNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowNote.ProtoReflect.Descriptor instead.
 func (*RowNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{95}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *RowNote) GetRow() uint64 {
@@ -8030,7 +8573,7 @@ type EndImport struct {
 
 func (x *EndImport) Reset() {
 	*x = EndImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[96]
+	mi := &file_state_statepb_state_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8042,7 +8585,7 @@ func (x *EndImport) String() string {
 func (*EndImport) ProtoMessage() {}
 
 func (x *EndImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[96]
+	mi := &file_state_statepb_state_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8055,7 +8598,7 @@ func (x *EndImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndImport.ProtoReflect.Descriptor instead.
 func (*EndImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{96}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *EndImport) GetId() string {
@@ -8092,7 +8635,7 @@ type ChangeOwnership struct {
 
 func (x *ChangeOwnership) Reset() {
 	*x = ChangeOwnership{}
-	mi := &file_state_statepb_state_proto_msgTypes[97]
+	mi := &file_state_statepb_state_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8104,7 +8647,7 @@ func (x *ChangeOwnership) String() string {
 func (*ChangeOwnership) ProtoMessage() {}
 
 func (x *ChangeOwnership) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[97]
+	mi := &file_state_statepb_state_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8117,7 +8660,7 @@ func (x *ChangeOwnership) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeOwnership.ProtoReflect.Descriptor instead.
 func (*ChangeOwnership) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{97}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ChangeOwnership) GetOwner() string {
@@ -8151,7 +8694,7 @@ type NoteHealth struct {
 
 func (x *NoteHealth) Reset() {
 	*x = NoteHealth{}
-	mi := &file_state_statepb_state_proto_msgTypes[98]
+	mi := &file_state_statepb_state_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8163,7 +8706,7 @@ func (x *NoteHealth) String() string {
 func (*NoteHealth) ProtoMessage() {}
 
 func (x *NoteHealth) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[98]
+	mi := &file_state_statepb_state_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8176,7 +8719,7 @@ func (x *NoteHealth) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteHealth.ProtoReflect.Descriptor instead.
 func (*NoteHealth) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{98}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *NoteHealth) GetCheckups() []*Checkup {
@@ -8198,7 +8741,7 @@ type Checkup struct {
 
 func (x *Checkup) Reset() {
 	*x = Checkup{}
-	mi := &file_state_statepb_state_proto_msgTypes[99]
+	mi := &file_state_statepb_state_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8210,7 +8753,7 @@ func (x *Checkup) String() string {
 func (*Checkup) ProtoMessage() {}
 
 func (x *Checkup) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[99]
+	mi := &file_state_statepb_state_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8223,7 +8766,7 @@ func (x *Checkup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkup.ProtoReflect.Descriptor instead.
 func (*Checkup) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{99}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Checkup) GetKey() []byte {
@@ -8259,7 +8802,7 @@ type Health struct {
 
 func (x *Health) Reset() {
 	*x = Health{}
-	mi := &file_state_statepb_state_proto_msgTypes[100]
+	mi := &file_state_statepb_state_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8271,7 +8814,7 @@ func (x *Health) String() string {
 func (*Health) ProtoMessage() {}
 
 func (x *Health) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[100]
+	mi := &file_state_statepb_state_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8284,7 +8827,7 @@ func (x *Health) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Health.ProtoReflect.Descriptor instead.
 func (*Health) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{100}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Health) GetFailures() uint32 {
@@ -8320,7 +8863,7 @@ type LeaseVisits struct {
 
 func (x *LeaseVisits) Reset() {
 	*x = LeaseVisits{}
-	mi := &file_state_statepb_state_proto_msgTypes[101]
+	mi := &file_state_statepb_state_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8332,7 +8875,7 @@ func (x *LeaseVisits) String() string {
 func (*LeaseVisits) ProtoMessage() {}
 
 func (x *LeaseVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[101]
+	mi := &file_state_statepb_state_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8345,7 +8888,7 @@ func (x *LeaseVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseVisits.ProtoReflect.Descriptor instead.
 func (*LeaseVisits) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{101}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *LeaseVisits) GetEdge() string {
@@ -8380,7 +8923,7 @@ type ReturnVisits struct {
 
 func (x *ReturnVisits) Reset() {
 	*x = ReturnVisits{}
-	mi := &file_state_statepb_state_proto_msgTypes[102]
+	mi := &file_state_statepb_state_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8392,7 +8935,7 @@ func (x *ReturnVisits) String() string {
 func (*ReturnVisits) ProtoMessage() {}
 
 func (x *ReturnVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[102]
+	mi := &file_state_statepb_state_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8405,7 +8948,7 @@ func (x *ReturnVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnVisits.ProtoReflect.Descriptor instead.
 func (*ReturnVisits) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{102}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ReturnVisits) GetEdge() string {
@@ -8439,7 +8982,7 @@ type VisitCounter struct {
 
 func (x *VisitCounter) Reset() {
 	*x = VisitCounter{}
-	mi := &file_state_statepb_state_proto_msgTypes[103]
+	mi := &file_state_statepb_state_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8451,7 +8994,7 @@ func (x *VisitCounter) String() string {
 func (*VisitCounter) ProtoMessage() {}
 
 func (x *VisitCounter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[103]
+	mi := &file_state_statepb_state_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8464,7 +9007,7 @@ func (x *VisitCounter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitCounter.ProtoReflect.Descriptor instead.
 func (*VisitCounter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{103}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *VisitCounter) GetLink() uint64 {
@@ -8527,7 +9070,7 @@ type VisitEpoch struct {
 
 func (x *VisitEpoch) Reset() {
 	*x = VisitEpoch{}
-	mi := &file_state_statepb_state_proto_msgTypes[104]
+	mi := &file_state_statepb_state_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8539,7 +9082,7 @@ func (x *VisitEpoch) String() string {
 func (*VisitEpoch) ProtoMessage() {}
 
 func (x *VisitEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[104]
+	mi := &file_state_statepb_state_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8552,7 +9095,7 @@ func (x *VisitEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitEpoch.ProtoReflect.Descriptor instead.
 func (*VisitEpoch) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{104}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *VisitEpoch) GetEpoch() uint32 {
@@ -8580,7 +9123,7 @@ type VisitRange struct {
 
 func (x *VisitRange) Reset() {
 	*x = VisitRange{}
-	mi := &file_state_statepb_state_proto_msgTypes[105]
+	mi := &file_state_statepb_state_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8592,7 +9135,7 @@ func (x *VisitRange) String() string {
 func (*VisitRange) ProtoMessage() {}
 
 func (x *VisitRange) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[105]
+	mi := &file_state_statepb_state_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8605,7 +9148,7 @@ func (x *VisitRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitRange.ProtoReflect.Descriptor instead.
 func (*VisitRange) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{105}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *VisitRange) GetFrom() uint64 {
@@ -8637,7 +9180,7 @@ type VisitLease struct {
 
 func (x *VisitLease) Reset() {
 	*x = VisitLease{}
-	mi := &file_state_statepb_state_proto_msgTypes[106]
+	mi := &file_state_statepb_state_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8649,7 +9192,7 @@ func (x *VisitLease) String() string {
 func (*VisitLease) ProtoMessage() {}
 
 func (x *VisitLease) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[106]
+	mi := &file_state_statepb_state_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8662,7 +9205,7 @@ func (x *VisitLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitLease.ProtoReflect.Descriptor instead.
 func (*VisitLease) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{106}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *VisitLease) GetId() uint64 {
@@ -8725,7 +9268,7 @@ type LinkVersion struct {
 
 func (x *LinkVersion) Reset() {
 	*x = LinkVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[107]
+	mi := &file_state_statepb_state_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8737,7 +9280,7 @@ func (x *LinkVersion) String() string {
 func (*LinkVersion) ProtoMessage() {}
 
 func (x *LinkVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[107]
+	mi := &file_state_statepb_state_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8750,7 +9293,7 @@ func (x *LinkVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkVersion.ProtoReflect.Descriptor instead.
 func (*LinkVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{107}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *LinkVersion) GetLink() *Link {
@@ -8778,7 +9321,7 @@ type PutMember struct {
 
 func (x *PutMember) Reset() {
 	*x = PutMember{}
-	mi := &file_state_statepb_state_proto_msgTypes[108]
+	mi := &file_state_statepb_state_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8790,7 +9333,7 @@ func (x *PutMember) String() string {
 func (*PutMember) ProtoMessage() {}
 
 func (x *PutMember) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[108]
+	mi := &file_state_statepb_state_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8803,7 +9346,7 @@ func (x *PutMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutMember.ProtoReflect.Descriptor instead.
 func (*PutMember) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{108}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *PutMember) GetMember() *Member {
@@ -8823,7 +9366,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_state_statepb_state_proto_msgTypes[109]
+	mi := &file_state_statepb_state_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8835,7 +9378,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[109]
+	mi := &file_state_statepb_state_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8848,7 +9391,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{109}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *RemoveMember) GetId() string {
@@ -8869,7 +9412,7 @@ type PutCluster struct {
 
 func (x *PutCluster) Reset() {
 	*x = PutCluster{}
-	mi := &file_state_statepb_state_proto_msgTypes[110]
+	mi := &file_state_statepb_state_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8881,7 +9424,7 @@ func (x *PutCluster) String() string {
 func (*PutCluster) ProtoMessage() {}
 
 func (x *PutCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[110]
+	mi := &file_state_statepb_state_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8894,7 +9437,7 @@ func (x *PutCluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutCluster.ProtoReflect.Descriptor instead.
 func (*PutCluster) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{110}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *PutCluster) GetCluster() *Cluster {
@@ -8922,7 +9465,7 @@ type RaiseClusterVersion struct {
 
 func (x *RaiseClusterVersion) Reset() {
 	*x = RaiseClusterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[111]
+	mi := &file_state_statepb_state_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8934,7 +9477,7 @@ func (x *RaiseClusterVersion) String() string {
 func (*RaiseClusterVersion) ProtoMessage() {}
 
 func (x *RaiseClusterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[111]
+	mi := &file_state_statepb_state_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8947,7 +9490,7 @@ func (x *RaiseClusterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseClusterVersion.ProtoReflect.Descriptor instead.
 func (*RaiseClusterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{111}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *RaiseClusterVersion) GetVersion() uint32 {
@@ -8967,7 +9510,7 @@ type ConfirmTime struct {
 
 func (x *ConfirmTime) Reset() {
 	*x = ConfirmTime{}
-	mi := &file_state_statepb_state_proto_msgTypes[112]
+	mi := &file_state_statepb_state_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8979,7 +9522,7 @@ func (x *ConfirmTime) String() string {
 func (*ConfirmTime) ProtoMessage() {}
 
 func (x *ConfirmTime) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[112]
+	mi := &file_state_statepb_state_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8992,7 +9535,7 @@ func (x *ConfirmTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmTime.ProtoReflect.Descriptor instead.
 func (*ConfirmTime) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{112}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ConfirmTime) GetTime() int64 {
@@ -9019,7 +9562,7 @@ type ConfirmedTime struct {
 
 func (x *ConfirmedTime) Reset() {
 	*x = ConfirmedTime{}
-	mi := &file_state_statepb_state_proto_msgTypes[113]
+	mi := &file_state_statepb_state_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9031,7 +9574,7 @@ func (x *ConfirmedTime) String() string {
 func (*ConfirmedTime) ProtoMessage() {}
 
 func (x *ConfirmedTime) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[113]
+	mi := &file_state_statepb_state_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9044,7 +9587,7 @@ func (x *ConfirmedTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmedTime.ProtoReflect.Descriptor instead.
 func (*ConfirmedTime) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{113}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ConfirmedTime) GetTime() int64 {
@@ -9085,7 +9628,7 @@ type DeletionNotes struct {
 
 func (x *DeletionNotes) Reset() {
 	*x = DeletionNotes{}
-	mi := &file_state_statepb_state_proto_msgTypes[114]
+	mi := &file_state_statepb_state_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9097,7 +9640,7 @@ func (x *DeletionNotes) String() string {
 func (*DeletionNotes) ProtoMessage() {}
 
 func (x *DeletionNotes) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[114]
+	mi := &file_state_statepb_state_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9110,7 +9653,7 @@ func (x *DeletionNotes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionNotes.ProtoReflect.Descriptor instead.
 func (*DeletionNotes) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{114}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *DeletionNotes) GetNotes() []*DeletionNote {
@@ -9131,7 +9674,7 @@ type DeletionNote struct {
 
 func (x *DeletionNote) Reset() {
 	*x = DeletionNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[115]
+	mi := &file_state_statepb_state_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9143,7 +9686,7 @@ func (x *DeletionNote) String() string {
 func (*DeletionNote) ProtoMessage() {}
 
 func (x *DeletionNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[115]
+	mi := &file_state_statepb_state_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9156,7 +9699,7 @@ func (x *DeletionNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionNote.ProtoReflect.Descriptor instead.
 func (*DeletionNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{115}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *DeletionNote) GetDeletion() uint64 {
@@ -9186,7 +9729,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_state_statepb_state_proto_msgTypes[116]
+	mi := &file_state_statepb_state_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9198,7 +9741,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[116]
+	mi := &file_state_statepb_state_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9211,7 +9754,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{116}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Member) GetId() string {
@@ -9259,7 +9802,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_state_statepb_state_proto_msgTypes[117]
+	mi := &file_state_statepb_state_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9271,7 +9814,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[117]
+	mi := &file_state_statepb_state_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9284,7 +9827,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{117}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Cluster) GetVoters() uint32 {
@@ -9312,7 +9855,7 @@ type PutBlocklist struct {
 
 func (x *PutBlocklist) Reset() {
 	*x = PutBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[118]
+	mi := &file_state_statepb_state_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9324,7 +9867,7 @@ func (x *PutBlocklist) String() string {
 func (*PutBlocklist) ProtoMessage() {}
 
 func (x *PutBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[118]
+	mi := &file_state_statepb_state_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9337,7 +9880,7 @@ func (x *PutBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutBlocklist.ProtoReflect.Descriptor instead.
 func (*PutBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{118}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *PutBlocklist) GetList() *Blocklist {
@@ -9367,7 +9910,7 @@ type PutBlocklistPart struct {
 
 func (x *PutBlocklistPart) Reset() {
 	*x = PutBlocklistPart{}
-	mi := &file_state_statepb_state_proto_msgTypes[119]
+	mi := &file_state_statepb_state_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9379,7 +9922,7 @@ func (x *PutBlocklistPart) String() string {
 func (*PutBlocklistPart) ProtoMessage() {}
 
 func (x *PutBlocklistPart) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[119]
+	mi := &file_state_statepb_state_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9392,7 +9935,7 @@ func (x *PutBlocklistPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutBlocklistPart.ProtoReflect.Descriptor instead.
 func (*PutBlocklistPart) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{119}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *PutBlocklistPart) GetName() string {
@@ -9437,7 +9980,7 @@ type EditBlocklist struct {
 
 func (x *EditBlocklist) Reset() {
 	*x = EditBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[120]
+	mi := &file_state_statepb_state_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9449,7 +9992,7 @@ func (x *EditBlocklist) String() string {
 func (*EditBlocklist) ProtoMessage() {}
 
 func (x *EditBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[120]
+	mi := &file_state_statepb_state_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9462,7 +10005,7 @@ func (x *EditBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditBlocklist.ProtoReflect.Descriptor instead.
 func (*EditBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{120}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *EditBlocklist) GetList() *Blocklist {
@@ -9514,7 +10057,7 @@ type BlockNote struct {
 
 func (x *BlockNote) Reset() {
 	*x = BlockNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[121]
+	mi := &file_state_statepb_state_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9526,7 +10069,7 @@ func (x *BlockNote) String() string {
 func (*BlockNote) ProtoMessage() {}
 
 func (x *BlockNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[121]
+	mi := &file_state_statepb_state_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9539,7 +10082,7 @@ func (x *BlockNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockNote.ProtoReflect.Descriptor instead.
 func (*BlockNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{121}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *BlockNote) GetEntry() []byte {
@@ -9590,7 +10133,7 @@ type PartEdit struct {
 
 func (x *PartEdit) Reset() {
 	*x = PartEdit{}
-	mi := &file_state_statepb_state_proto_msgTypes[122]
+	mi := &file_state_statepb_state_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9602,7 +10145,7 @@ func (x *PartEdit) String() string {
 func (*PartEdit) ProtoMessage() {}
 
 func (x *PartEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[122]
+	mi := &file_state_statepb_state_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9615,7 +10158,7 @@ func (x *PartEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartEdit.ProtoReflect.Descriptor instead.
 func (*PartEdit) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{122}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *PartEdit) GetPart() []byte {
@@ -9649,7 +10192,7 @@ type DeleteBlocklist struct {
 
 func (x *DeleteBlocklist) Reset() {
 	*x = DeleteBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[123]
+	mi := &file_state_statepb_state_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9661,7 +10204,7 @@ func (x *DeleteBlocklist) String() string {
 func (*DeleteBlocklist) ProtoMessage() {}
 
 func (x *DeleteBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[123]
+	mi := &file_state_statepb_state_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9674,7 +10217,7 @@ func (x *DeleteBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteBlocklist.ProtoReflect.Descriptor instead.
 func (*DeleteBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{123}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *DeleteBlocklist) GetName() string {
@@ -9715,7 +10258,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[124]
+	mi := &file_state_statepb_state_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9727,7 +10270,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[124]
+	mi := &file_state_statepb_state_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9740,7 +10283,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{124}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Blocklist) GetName() string {
@@ -9856,7 +10399,7 @@ type ListChange struct {
 
 func (x *ListChange) Reset() {
 	*x = ListChange{}
-	mi := &file_state_statepb_state_proto_msgTypes[125]
+	mi := &file_state_statepb_state_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9868,7 +10411,7 @@ func (x *ListChange) String() string {
 func (*ListChange) ProtoMessage() {}
 
 func (x *ListChange) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[125]
+	mi := &file_state_statepb_state_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9881,7 +10424,7 @@ func (x *ListChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChange.ProtoReflect.Descriptor instead.
 func (*ListChange) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{125}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ListChange) GetAt() int64 {
@@ -9939,7 +10482,7 @@ type PutWebhook struct {
 
 func (x *PutWebhook) Reset() {
 	*x = PutWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[126]
+	mi := &file_state_statepb_state_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9951,7 +10494,7 @@ func (x *PutWebhook) String() string {
 func (*PutWebhook) ProtoMessage() {}
 
 func (x *PutWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[126]
+	mi := &file_state_statepb_state_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9964,7 +10507,7 @@ func (x *PutWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutWebhook.ProtoReflect.Descriptor instead.
 func (*PutWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{126}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *PutWebhook) GetWebhook() *Webhook {
@@ -10005,7 +10548,7 @@ type DeleteWebhook struct {
 
 func (x *DeleteWebhook) Reset() {
 	*x = DeleteWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[127]
+	mi := &file_state_statepb_state_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10017,7 +10560,7 @@ func (x *DeleteWebhook) String() string {
 func (*DeleteWebhook) ProtoMessage() {}
 
 func (x *DeleteWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[127]
+	mi := &file_state_statepb_state_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10030,7 +10573,7 @@ func (x *DeleteWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteWebhook.ProtoReflect.Descriptor instead.
 func (*DeleteWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{127}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *DeleteWebhook) GetName() string {
@@ -10060,7 +10603,7 @@ type NoteDelivery struct {
 
 func (x *NoteDelivery) Reset() {
 	*x = NoteDelivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[128]
+	mi := &file_state_statepb_state_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10072,7 +10615,7 @@ func (x *NoteDelivery) String() string {
 func (*NoteDelivery) ProtoMessage() {}
 
 func (x *NoteDelivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[128]
+	mi := &file_state_statepb_state_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10085,7 +10628,7 @@ func (x *NoteDelivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteDelivery.ProtoReflect.Descriptor instead.
 func (*NoteDelivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{128}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *NoteDelivery) GetName() string {
@@ -10132,7 +10675,7 @@ type NoteDeliveries struct {
 
 func (x *NoteDeliveries) Reset() {
 	*x = NoteDeliveries{}
-	mi := &file_state_statepb_state_proto_msgTypes[129]
+	mi := &file_state_statepb_state_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10144,7 +10687,7 @@ func (x *NoteDeliveries) String() string {
 func (*NoteDeliveries) ProtoMessage() {}
 
 func (x *NoteDeliveries) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[129]
+	mi := &file_state_statepb_state_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10157,7 +10700,7 @@ func (x *NoteDeliveries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteDeliveries.ProtoReflect.Descriptor instead.
 func (*NoteDeliveries) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{129}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *NoteDeliveries) GetName() string {
@@ -10220,7 +10763,7 @@ type Redeliver struct {
 
 func (x *Redeliver) Reset() {
 	*x = Redeliver{}
-	mi := &file_state_statepb_state_proto_msgTypes[130]
+	mi := &file_state_statepb_state_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10232,7 +10775,7 @@ func (x *Redeliver) String() string {
 func (*Redeliver) ProtoMessage() {}
 
 func (x *Redeliver) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[130]
+	mi := &file_state_statepb_state_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10245,7 +10788,7 @@ func (x *Redeliver) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Redeliver.ProtoReflect.Descriptor instead.
 func (*Redeliver) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{130}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Redeliver) GetName() string {
@@ -10272,7 +10815,7 @@ type TestWebhook struct {
 
 func (x *TestWebhook) Reset() {
 	*x = TestWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[131]
+	mi := &file_state_statepb_state_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10284,7 +10827,7 @@ func (x *TestWebhook) String() string {
 func (*TestWebhook) ProtoMessage() {}
 
 func (x *TestWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[131]
+	mi := &file_state_statepb_state_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10297,7 +10840,7 @@ func (x *TestWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhook.ProtoReflect.Descriptor instead.
 func (*TestWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{131}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *TestWebhook) GetName() string {
@@ -10322,7 +10865,7 @@ type RemindLive struct {
 
 func (x *RemindLive) Reset() {
 	*x = RemindLive{}
-	mi := &file_state_statepb_state_proto_msgTypes[132]
+	mi := &file_state_statepb_state_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10334,7 +10877,7 @@ func (x *RemindLive) String() string {
 func (*RemindLive) ProtoMessage() {}
 
 func (x *RemindLive) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[132]
+	mi := &file_state_statepb_state_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10347,7 +10890,7 @@ func (x *RemindLive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemindLive.ProtoReflect.Descriptor instead.
 func (*RemindLive) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{132}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *RemindLive) GetDay() int64 {
@@ -10397,7 +10940,7 @@ type PutWeekPicture struct {
 
 func (x *PutWeekPicture) Reset() {
 	*x = PutWeekPicture{}
-	mi := &file_state_statepb_state_proto_msgTypes[133]
+	mi := &file_state_statepb_state_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10409,7 +10952,7 @@ func (x *PutWeekPicture) String() string {
 func (*PutWeekPicture) ProtoMessage() {}
 
 func (x *PutWeekPicture) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[133]
+	mi := &file_state_statepb_state_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10422,7 +10965,7 @@ func (x *PutWeekPicture) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutWeekPicture.ProtoReflect.Descriptor instead.
 func (*PutWeekPicture) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{133}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *PutWeekPicture) GetDomain() string {
@@ -10461,7 +11004,7 @@ type PutGroupMembers struct {
 
 func (x *PutGroupMembers) Reset() {
 	*x = PutGroupMembers{}
-	mi := &file_state_statepb_state_proto_msgTypes[134]
+	mi := &file_state_statepb_state_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10473,7 +11016,7 @@ func (x *PutGroupMembers) String() string {
 func (*PutGroupMembers) ProtoMessage() {}
 
 func (x *PutGroupMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[134]
+	mi := &file_state_statepb_state_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10486,7 +11029,7 @@ func (x *PutGroupMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutGroupMembers.ProtoReflect.Descriptor instead.
 func (*PutGroupMembers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{134}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *PutGroupMembers) GetDomain() string {
@@ -10543,7 +11086,7 @@ type PostToGroup struct {
 
 func (x *PostToGroup) Reset() {
 	*x = PostToGroup{}
-	mi := &file_state_statepb_state_proto_msgTypes[135]
+	mi := &file_state_statepb_state_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10555,7 +11098,7 @@ func (x *PostToGroup) String() string {
 func (*PostToGroup) ProtoMessage() {}
 
 func (x *PostToGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[135]
+	mi := &file_state_statepb_state_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10568,7 +11111,7 @@ func (x *PostToGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostToGroup.ProtoReflect.Descriptor instead.
 func (*PostToGroup) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{135}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *PostToGroup) GetDomain() string {
@@ -10653,7 +11196,7 @@ type RenewLiveSecret struct {
 
 func (x *RenewLiveSecret) Reset() {
 	*x = RenewLiveSecret{}
-	mi := &file_state_statepb_state_proto_msgTypes[136]
+	mi := &file_state_statepb_state_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10665,7 +11208,7 @@ func (x *RenewLiveSecret) String() string {
 func (*RenewLiveSecret) ProtoMessage() {}
 
 func (x *RenewLiveSecret) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[136]
+	mi := &file_state_statepb_state_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10678,7 +11221,7 @@ func (x *RenewLiveSecret) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewLiveSecret.ProtoReflect.Descriptor instead.
 func (*RenewLiveSecret) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{136}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *RenewLiveSecret) GetSecret() []byte {
@@ -10704,7 +11247,7 @@ type ExpireLinks struct {
 
 func (x *ExpireLinks) Reset() {
 	*x = ExpireLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[137]
+	mi := &file_state_statepb_state_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10716,7 +11259,7 @@ func (x *ExpireLinks) String() string {
 func (*ExpireLinks) ProtoMessage() {}
 
 func (x *ExpireLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[137]
+	mi := &file_state_statepb_state_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10729,7 +11272,7 @@ func (x *ExpireLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExpireLinks.ProtoReflect.Descriptor instead.
 func (*ExpireLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{137}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{143}
 }
 
 // Webhook is an endpoint that receives events.
@@ -10757,7 +11300,7 @@ type Webhook struct {
 
 func (x *Webhook) Reset() {
 	*x = Webhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[138]
+	mi := &file_state_statepb_state_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10769,7 +11312,7 @@ func (x *Webhook) String() string {
 func (*Webhook) ProtoMessage() {}
 
 func (x *Webhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[138]
+	mi := &file_state_statepb_state_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10782,7 +11325,7 @@ func (x *Webhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Webhook.ProtoReflect.Descriptor instead.
 func (*Webhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{138}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Webhook) GetName() string {
@@ -10908,7 +11451,7 @@ type Outbox struct {
 
 func (x *Outbox) Reset() {
 	*x = Outbox{}
-	mi := &file_state_statepb_state_proto_msgTypes[139]
+	mi := &file_state_statepb_state_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10920,7 +11463,7 @@ func (x *Outbox) String() string {
 func (*Outbox) ProtoMessage() {}
 
 func (x *Outbox) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[139]
+	mi := &file_state_statepb_state_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10933,7 +11476,7 @@ func (x *Outbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outbox.ProtoReflect.Descriptor instead.
 func (*Outbox) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{139}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Outbox) GetBytes() uint64 {
@@ -11017,7 +11560,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_state_statepb_state_proto_msgTypes[140]
+	mi := &file_state_statepb_state_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11029,7 +11572,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[140]
+	mi := &file_state_statepb_state_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11042,7 +11585,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{140}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Event) GetId() string {
@@ -11118,7 +11661,7 @@ type EventSlugs struct {
 
 func (x *EventSlugs) Reset() {
 	*x = EventSlugs{}
-	mi := &file_state_statepb_state_proto_msgTypes[141]
+	mi := &file_state_statepb_state_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11130,7 +11673,7 @@ func (x *EventSlugs) String() string {
 func (*EventSlugs) ProtoMessage() {}
 
 func (x *EventSlugs) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[141]
+	mi := &file_state_statepb_state_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11143,7 +11686,7 @@ func (x *EventSlugs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlugs.ProtoReflect.Descriptor instead.
 func (*EventSlugs) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{141}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *EventSlugs) GetDomain() string {
@@ -11173,7 +11716,7 @@ type EventLog struct {
 
 func (x *EventLog) Reset() {
 	*x = EventLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[142]
+	mi := &file_state_statepb_state_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11185,7 +11728,7 @@ func (x *EventLog) String() string {
 func (*EventLog) ProtoMessage() {}
 
 func (x *EventLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[142]
+	mi := &file_state_statepb_state_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11198,7 +11741,7 @@ func (x *EventLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLog.ProtoReflect.Descriptor instead.
 func (*EventLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{142}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *EventLog) GetBytes() uint64 {
@@ -11249,7 +11792,7 @@ type EventLink struct {
 
 func (x *EventLink) Reset() {
 	*x = EventLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[143]
+	mi := &file_state_statepb_state_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11261,7 +11804,7 @@ func (x *EventLink) String() string {
 func (*EventLink) ProtoMessage() {}
 
 func (x *EventLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[143]
+	mi := &file_state_statepb_state_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11274,7 +11817,7 @@ func (x *EventLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLink.ProtoReflect.Descriptor instead.
 func (*EventLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{143}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *EventLink) GetDomain() string {
@@ -11374,7 +11917,7 @@ type EventPost struct {
 
 func (x *EventPost) Reset() {
 	*x = EventPost{}
-	mi := &file_state_statepb_state_proto_msgTypes[144]
+	mi := &file_state_statepb_state_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11386,7 +11929,7 @@ func (x *EventPost) String() string {
 func (*EventPost) ProtoMessage() {}
 
 func (x *EventPost) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[144]
+	mi := &file_state_statepb_state_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11399,7 +11942,7 @@ func (x *EventPost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPost.ProtoReflect.Descriptor instead.
 func (*EventPost) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{144}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *EventPost) GetTitle() string {
@@ -11446,7 +11989,7 @@ type EventSlot struct {
 
 func (x *EventSlot) Reset() {
 	*x = EventSlot{}
-	mi := &file_state_statepb_state_proto_msgTypes[145]
+	mi := &file_state_statepb_state_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11458,7 +12001,7 @@ func (x *EventSlot) String() string {
 func (*EventSlot) ProtoMessage() {}
 
 func (x *EventSlot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[145]
+	mi := &file_state_statepb_state_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11471,7 +12014,7 @@ func (x *EventSlot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlot.ProtoReflect.Descriptor instead.
 func (*EventSlot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{145}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *EventSlot) GetId() uint32 {
@@ -11539,7 +12082,7 @@ type Delivery struct {
 
 func (x *Delivery) Reset() {
 	*x = Delivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[146]
+	mi := &file_state_statepb_state_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11551,7 +12094,7 @@ func (x *Delivery) String() string {
 func (*Delivery) ProtoMessage() {}
 
 func (x *Delivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[146]
+	mi := &file_state_statepb_state_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11564,7 +12107,7 @@ func (x *Delivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivery.ProtoReflect.Descriptor instead.
 func (*Delivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{146}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Delivery) GetNumber() uint64 {
@@ -11627,7 +12170,7 @@ type Result struct {
 
 func (x *Result) Reset() {
 	*x = Result{}
-	mi := &file_state_statepb_state_proto_msgTypes[147]
+	mi := &file_state_statepb_state_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11639,7 +12182,7 @@ func (x *Result) String() string {
 func (*Result) ProtoMessage() {}
 
 func (x *Result) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[147]
+	mi := &file_state_statepb_state_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11652,7 +12195,7 @@ func (x *Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Result.ProtoReflect.Descriptor instead.
 func (*Result) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{147}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Result) GetOutcomes() []*Outcome {
@@ -11687,13 +12230,14 @@ type Outcome struct {
 	ClickPositions []*feedpb.ClickPosition `protobuf:"bytes,120,rep,name=click_positions,json=clickPositions,proto3" json:"click_positions,omitempty"` // of the spools of a refused AddClicks, in the same order
 	Known          uint32                  `protobuf:"varint,845,opt,name=known,proto3" json:"known,omitempty"`                                        // how many sales of AddSales had been reported before
 	Foreign        []uint32                `protobuf:"varint,1100,rep,packed,name=foreign,proto3" json:"foreign,omitempty"`                            // indexes of the sales of AddSales whose number an order of another space has
+	OrderImport    *OrderImport            `protobuf:"bytes,1200,opt,name=order_import,json=orderImport,proto3" json:"order_import,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_state_statepb_state_proto_msgTypes[148]
+	mi := &file_state_statepb_state_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11705,7 +12249,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[148]
+	mi := &file_state_statepb_state_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11718,7 +12262,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{148}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Outcome) GetRefusal() Refusal {
@@ -11833,6 +12377,13 @@ func (x *Outcome) GetForeign() []uint32 {
 	return nil
 }
 
+func (x *Outcome) GetOrderImport() *OrderImport {
+	if x != nil {
+		return x.OrderImport
+	}
+	return nil
+}
+
 // Import is an import or bulk edit job.
 type Import struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -11862,7 +12413,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11874,7 +12425,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11887,7 +12438,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Import) GetId() string {
@@ -12040,7 +12591,7 @@ type RowSpan struct {
 
 func (x *RowSpan) Reset() {
 	*x = RowSpan{}
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12052,7 +12603,7 @@ func (x *RowSpan) String() string {
 func (*RowSpan) ProtoMessage() {}
 
 func (x *RowSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12065,7 +12616,7 @@ func (x *RowSpan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowSpan.ProtoReflect.Descriptor instead.
 func (*RowSpan) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *RowSpan) GetFirst() uint64 {
@@ -12138,7 +12689,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12150,7 +12701,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12163,7 +12714,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Link) GetId() uint64 {
@@ -12515,7 +13066,7 @@ type LinkPlace struct {
 
 func (x *LinkPlace) Reset() {
 	*x = LinkPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12527,7 +13078,7 @@ func (x *LinkPlace) String() string {
 func (*LinkPlace) ProtoMessage() {}
 
 func (x *LinkPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12540,7 +13091,7 @@ func (x *LinkPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPlace.ProtoReflect.Descriptor instead.
 func (*LinkPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *LinkPlace) GetId() uint64 {
@@ -12584,7 +13135,7 @@ type LinkReach struct {
 
 func (x *LinkReach) Reset() {
 	*x = LinkReach{}
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12596,7 +13147,7 @@ func (x *LinkReach) String() string {
 func (*LinkReach) ProtoMessage() {}
 
 func (x *LinkReach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12609,7 +13160,7 @@ func (x *LinkReach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkReach.ProtoReflect.Descriptor instead.
 func (*LinkReach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *LinkReach) GetDomain() string {
@@ -12650,7 +13201,7 @@ type Week struct {
 
 func (x *Week) Reset() {
 	*x = Week{}
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12662,7 +13213,7 @@ func (x *Week) String() string {
 func (*Week) ProtoMessage() {}
 
 func (x *Week) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12675,7 +13226,7 @@ func (x *Week) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Week.ProtoReflect.Descriptor instead.
 func (*Week) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Week) GetEntries() []*Entry {
@@ -12701,7 +13252,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12713,7 +13264,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12726,7 +13277,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Entry) GetDays() []string {
@@ -12798,7 +13349,7 @@ type Live struct {
 
 func (x *Live) Reset() {
 	*x = Live{}
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12810,7 +13361,7 @@ func (x *Live) String() string {
 func (*Live) ProtoMessage() {}
 
 func (x *Live) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12823,7 +13374,7 @@ func (x *Live) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Live.ProtoReflect.Descriptor instead.
 func (*Live) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Live) GetNotice() string {
@@ -12914,7 +13465,7 @@ type FormerTopic struct {
 
 func (x *FormerTopic) Reset() {
 	*x = FormerTopic{}
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12926,7 +13477,7 @@ func (x *FormerTopic) String() string {
 func (*FormerTopic) ProtoMessage() {}
 
 func (x *FormerTopic) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12939,7 +13490,7 @@ func (x *FormerTopic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FormerTopic.ProtoReflect.Descriptor instead.
 func (*FormerTopic) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *FormerTopic) GetName() string {
@@ -12978,7 +13529,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12990,7 +13541,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13003,7 +13554,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Slot) GetId() uint32 {
@@ -13107,7 +13658,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13119,7 +13670,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13132,7 +13683,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Quota) GetVisits() uint64 {
@@ -13169,7 +13720,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13181,7 +13732,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13194,7 +13745,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Route) GetPlatforms() []string {
@@ -13291,7 +13842,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13303,7 +13854,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13316,7 +13867,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Split) GetTargets() []*Share {
@@ -13343,7 +13894,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13355,7 +13906,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13368,7 +13919,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Share) GetUrl() string {
@@ -13398,7 +13949,7 @@ type Utm struct {
 
 func (x *Utm) Reset() {
 	*x = Utm{}
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13410,7 +13961,7 @@ func (x *Utm) String() string {
 func (*Utm) ProtoMessage() {}
 
 func (x *Utm) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13423,7 +13974,7 @@ func (x *Utm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Utm.ProtoReflect.Descriptor instead.
 func (*Utm) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Utm) GetSource() string {
@@ -13473,7 +14024,7 @@ type DeepLinks struct {
 
 func (x *DeepLinks) Reset() {
 	*x = DeepLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13485,7 +14036,7 @@ func (x *DeepLinks) String() string {
 func (*DeepLinks) ProtoMessage() {}
 
 func (x *DeepLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13498,7 +14049,7 @@ func (x *DeepLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeepLinks.ProtoReflect.Descriptor instead.
 func (*DeepLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DeepLinks) GetIos() string {
@@ -13540,7 +14091,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13552,7 +14103,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13565,7 +14116,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Card) GetTitle() string {
@@ -13616,7 +14167,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13628,7 +14179,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13641,7 +14192,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Domain) GetName() string {
@@ -13796,7 +14347,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13808,7 +14359,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13821,7 +14372,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Filter) GetName() string {
@@ -13901,7 +14452,7 @@ type Canary struct {
 
 func (x *Canary) Reset() {
 	*x = Canary{}
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13913,7 +14464,7 @@ func (x *Canary) String() string {
 func (*Canary) ProtoMessage() {}
 
 func (x *Canary) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13926,7 +14477,7 @@ func (x *Canary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Canary.ProtoReflect.Descriptor instead.
 func (*Canary) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Canary) GetVersion() uint32 {
@@ -13981,7 +14532,7 @@ type FilterEvent struct {
 
 func (x *FilterEvent) Reset() {
 	*x = FilterEvent{}
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13993,7 +14544,7 @@ func (x *FilterEvent) String() string {
 func (*FilterEvent) ProtoMessage() {}
 
 func (x *FilterEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14006,7 +14557,7 @@ func (x *FilterEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterEvent.ProtoReflect.Descriptor instead.
 func (*FilterEvent) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *FilterEvent) GetNumber() uint64 {
@@ -14081,7 +14632,7 @@ type FilterVersion struct {
 
 func (x *FilterVersion) Reset() {
 	*x = FilterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14093,7 +14644,7 @@ func (x *FilterVersion) String() string {
 func (*FilterVersion) ProtoMessage() {}
 
 func (x *FilterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14106,7 +14657,7 @@ func (x *FilterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterVersion.ProtoReflect.Descriptor instead.
 func (*FilterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FilterVersion) GetNumber() uint32 {
@@ -14177,7 +14728,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14189,7 +14740,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14202,7 +14753,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Upload) GetSize() uint32 {
@@ -14235,7 +14786,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14247,7 +14798,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14260,7 +14811,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Chain) GetPlaces() []*Place {
@@ -14280,7 +14831,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14292,7 +14843,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14305,7 +14856,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Place) GetFilter() string {
@@ -14348,7 +14899,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14360,7 +14911,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14373,7 +14924,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Token) GetId() string {
@@ -14509,7 +15060,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14521,7 +15072,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14534,7 +15085,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Session) GetBy() isSession_By {
@@ -14642,7 +15193,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14654,7 +15205,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14667,7 +15218,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *User) GetId() string {
@@ -14819,7 +15370,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14831,7 +15382,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14844,7 +15395,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Role) GetRole() string {
@@ -14902,7 +15453,7 @@ type Passkey struct {
 
 func (x *Passkey) Reset() {
 	*x = Passkey{}
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14914,7 +15465,7 @@ func (x *Passkey) String() string {
 func (*Passkey) ProtoMessage() {}
 
 func (x *Passkey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14927,7 +15478,7 @@ func (x *Passkey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Passkey.ProtoReflect.Descriptor instead.
 func (*Passkey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Passkey) GetId() []byte {
@@ -14969,7 +15520,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14981,7 +15532,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14994,7 +15545,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Identity) GetProvider() string {
@@ -15036,7 +15587,7 @@ type Provider struct {
 
 func (x *Provider) Reset() {
 	*x = Provider{}
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15048,7 +15599,7 @@ func (x *Provider) String() string {
 func (*Provider) ProtoMessage() {}
 
 func (x *Provider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15061,7 +15612,7 @@ func (x *Provider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Provider.ProtoReflect.Descriptor instead.
 func (*Provider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *Provider) GetName() string {
@@ -15180,7 +15731,7 @@ type GroupRole struct {
 
 func (x *GroupRole) Reset() {
 	*x = GroupRole{}
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15192,7 +15743,7 @@ func (x *GroupRole) String() string {
 func (*GroupRole) ProtoMessage() {}
 
 func (x *GroupRole) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15205,7 +15756,7 @@ func (x *GroupRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupRole.ProtoReflect.Descriptor instead.
 func (*GroupRole) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *GroupRole) GetGroup() string {
@@ -15241,7 +15792,7 @@ type Mail struct {
 
 func (x *Mail) Reset() {
 	*x = Mail{}
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15253,7 +15804,7 @@ func (x *Mail) String() string {
 func (*Mail) ProtoMessage() {}
 
 func (x *Mail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15266,7 +15817,7 @@ func (x *Mail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mail.ProtoReflect.Descriptor instead.
 func (*Mail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Mail) GetName() string {
@@ -15353,7 +15904,7 @@ type Space struct {
 
 func (x *Space) Reset() {
 	*x = Space{}
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15365,7 +15916,7 @@ func (x *Space) String() string {
 func (*Space) ProtoMessage() {}
 
 func (x *Space) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15378,7 +15929,7 @@ func (x *Space) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Space.ProtoReflect.Descriptor instead.
 func (*Space) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *Space) GetName() string {
@@ -15434,7 +15985,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15446,7 +15997,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15459,7 +16010,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *Report) GetName() string {
@@ -15545,7 +16096,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15557,7 +16108,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15570,7 +16121,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *Invitation) GetHash() []byte {
@@ -15670,7 +16221,7 @@ type AuditRecord struct {
 
 func (x *AuditRecord) Reset() {
 	*x = AuditRecord{}
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15682,7 +16233,7 @@ func (x *AuditRecord) String() string {
 func (*AuditRecord) ProtoMessage() {}
 
 func (x *AuditRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15695,7 +16246,7 @@ func (x *AuditRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRecord.ProtoReflect.Descriptor instead.
 func (*AuditRecord) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *AuditRecord) GetNumber() uint64 {
@@ -15791,7 +16342,7 @@ type AuditEntity struct {
 
 func (x *AuditEntity) Reset() {
 	*x = AuditEntity{}
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15803,7 +16354,7 @@ func (x *AuditEntity) String() string {
 func (*AuditEntity) ProtoMessage() {}
 
 func (x *AuditEntity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15816,7 +16367,7 @@ func (x *AuditEntity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditEntity.ProtoReflect.Descriptor instead.
 func (*AuditEntity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *AuditEntity) GetAction() string {
@@ -15884,7 +16435,7 @@ type AuditLog struct {
 
 func (x *AuditLog) Reset() {
 	*x = AuditLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15896,7 +16447,7 @@ func (x *AuditLog) String() string {
 func (*AuditLog) ProtoMessage() {}
 
 func (x *AuditLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15909,7 +16460,7 @@ func (x *AuditLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditLog.ProtoReflect.Descriptor instead.
 func (*AuditLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *AuditLog) GetFirst() uint64 {
@@ -15973,7 +16524,7 @@ type Authority struct {
 
 func (x *Authority) Reset() {
 	*x = Authority{}
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15985,7 +16536,7 @@ func (x *Authority) String() string {
 func (*Authority) ProtoMessage() {}
 
 func (x *Authority) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15998,7 +16549,7 @@ func (x *Authority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authority.ProtoReflect.Descriptor instead.
 func (*Authority) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *Authority) GetCertificate() []byte {
@@ -16026,7 +16577,7 @@ type SigningKey struct {
 
 func (x *SigningKey) Reset() {
 	*x = SigningKey{}
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16038,7 +16589,7 @@ func (x *SigningKey) String() string {
 func (*SigningKey) ProtoMessage() {}
 
 func (x *SigningKey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16051,7 +16602,7 @@ func (x *SigningKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningKey.ProtoReflect.Descriptor instead.
 func (*SigningKey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *SigningKey) GetCertificate() []byte {
@@ -16085,7 +16636,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16097,7 +16648,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16110,7 +16661,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *JoinToken) GetHash() []byte {
@@ -16193,7 +16744,7 @@ type NodeIdentity struct {
 
 func (x *NodeIdentity) Reset() {
 	*x = NodeIdentity{}
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16205,7 +16756,7 @@ func (x *NodeIdentity) String() string {
 func (*NodeIdentity) ProtoMessage() {}
 
 func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16218,7 +16769,7 @@ func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeIdentity.ProtoReflect.Descriptor instead.
 func (*NodeIdentity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *NodeIdentity) GetRole() string {
@@ -16290,7 +16841,7 @@ type NodeCertificate struct {
 
 func (x *NodeCertificate) Reset() {
 	*x = NodeCertificate{}
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16302,7 +16853,7 @@ func (x *NodeCertificate) String() string {
 func (*NodeCertificate) ProtoMessage() {}
 
 func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16315,7 +16866,7 @@ func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeCertificate.ProtoReflect.Descriptor instead.
 func (*NodeCertificate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *NodeCertificate) GetSerial() string {
@@ -16366,7 +16917,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16378,7 +16929,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16391,7 +16942,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *Revoked) GetSerial() string {
@@ -16435,7 +16986,7 @@ type CachedResult struct {
 
 func (x *CachedResult) Reset() {
 	*x = CachedResult{}
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16447,7 +16998,7 @@ func (x *CachedResult) String() string {
 func (*CachedResult) ProtoMessage() {}
 
 func (x *CachedResult) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16460,7 +17011,7 @@ func (x *CachedResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CachedResult.ProtoReflect.Descriptor instead.
 func (*CachedResult) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *CachedResult) GetRequest() []byte {
@@ -16506,7 +17057,7 @@ type Template struct {
 
 func (x *Template) Reset() {
 	*x = Template{}
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16518,7 +17069,7 @@ func (x *Template) String() string {
 func (*Template) ProtoMessage() {}
 
 func (x *Template) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16531,7 +17082,7 @@ func (x *Template) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Template.ProtoReflect.Descriptor instead.
 func (*Template) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *Template) GetName() string {
@@ -16593,7 +17144,7 @@ type KitUse struct {
 
 func (x *KitUse) Reset() {
 	*x = KitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16605,7 +17156,7 @@ func (x *KitUse) String() string {
 func (*KitUse) ProtoMessage() {}
 
 func (x *KitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16618,7 +17169,7 @@ func (x *KitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KitUse.ProtoReflect.Descriptor instead.
 func (*KitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *KitUse) GetName() string {
@@ -16687,7 +17238,7 @@ type PutKitUse struct {
 
 func (x *PutKitUse) Reset() {
 	*x = PutKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16699,7 +17250,7 @@ func (x *PutKitUse) String() string {
 func (*PutKitUse) ProtoMessage() {}
 
 func (x *PutKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16712,7 +17263,7 @@ func (x *PutKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutKitUse.ProtoReflect.Descriptor instead.
 func (*PutKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *PutKitUse) GetUse() *KitUse {
@@ -16739,7 +17290,7 @@ type DeleteKitUse struct {
 
 func (x *DeleteKitUse) Reset() {
 	*x = DeleteKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16751,7 +17302,7 @@ func (x *DeleteKitUse) String() string {
 func (*DeleteKitUse) ProtoMessage() {}
 
 func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16764,7 +17315,7 @@ func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteKitUse.ProtoReflect.Descriptor instead.
 func (*DeleteKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *DeleteKitUse) GetName() string {
@@ -16792,7 +17343,7 @@ type LinkPage struct {
 
 func (x *LinkPage) Reset() {
 	*x = LinkPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16804,7 +17355,7 @@ func (x *LinkPage) String() string {
 func (*LinkPage) ProtoMessage() {}
 
 func (x *LinkPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16817,7 +17368,7 @@ func (x *LinkPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPage.ProtoReflect.Descriptor instead.
 func (*LinkPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *LinkPage) GetText() string {
@@ -16848,7 +17399,7 @@ type Button struct {
 
 func (x *Button) Reset() {
 	*x = Button{}
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16860,7 +17411,7 @@ func (x *Button) String() string {
 func (*Button) ProtoMessage() {}
 
 func (x *Button) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16873,7 +17424,7 @@ func (x *Button) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Button.ProtoReflect.Descriptor instead.
 func (*Button) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *Button) GetId() uint32 {
@@ -16948,7 +17499,7 @@ type Campaign struct {
 
 func (x *Campaign) Reset() {
 	*x = Campaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16960,7 +17511,7 @@ func (x *Campaign) String() string {
 func (*Campaign) ProtoMessage() {}
 
 func (x *Campaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16973,7 +17524,7 @@ func (x *Campaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Campaign.ProtoReflect.Descriptor instead.
 func (*Campaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *Campaign) GetName() string {
@@ -17120,7 +17671,7 @@ type ReportRecipients struct {
 
 func (x *ReportRecipients) Reset() {
 	*x = ReportRecipients{}
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17132,7 +17683,7 @@ func (x *ReportRecipients) String() string {
 func (*ReportRecipients) ProtoMessage() {}
 
 func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17145,7 +17696,7 @@ func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRecipients.ProtoReflect.Descriptor instead.
 func (*ReportRecipients) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *ReportRecipients) GetMail() []*MailRecipient {
@@ -17172,7 +17723,7 @@ type MailRecipient struct {
 
 func (x *MailRecipient) Reset() {
 	*x = MailRecipient{}
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17184,7 +17735,7 @@ func (x *MailRecipient) String() string {
 func (*MailRecipient) ProtoMessage() {}
 
 func (x *MailRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17197,7 +17748,7 @@ func (x *MailRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailRecipient.ProtoReflect.Descriptor instead.
 func (*MailRecipient) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *MailRecipient) GetAddress() string {
@@ -17224,7 +17775,7 @@ type ChosenWebhook struct {
 
 func (x *ChosenWebhook) Reset() {
 	*x = ChosenWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17236,7 +17787,7 @@ func (x *ChosenWebhook) String() string {
 func (*ChosenWebhook) ProtoMessage() {}
 
 func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17249,7 +17800,7 @@ func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChosenWebhook.ProtoReflect.Descriptor instead.
 func (*ChosenWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ChosenWebhook) GetName() string {
@@ -17283,7 +17834,7 @@ type SaleSum struct {
 
 func (x *SaleSum) Reset() {
 	*x = SaleSum{}
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17295,7 +17846,7 @@ func (x *SaleSum) String() string {
 func (*SaleSum) ProtoMessage() {}
 
 func (x *SaleSum) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17308,7 +17859,7 @@ func (x *SaleSum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaleSum.ProtoReflect.Descriptor instead.
 func (*SaleSum) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *SaleSum) GetCampaign() string {
@@ -17371,21 +17922,22 @@ func (x *SaleSum) GetByBots() int64 {
 type Customer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
-	Ids           []string               `protobuf:"bytes,2,rep,name=ids,proto3" json:"ids,omitempty"`           // several, if they turned out to be the same person
-	Into          uint32                 `protobuf:"varint,3,opt,name=into,proto3" json:"into,omitempty"`        // the customer that this number now stands for; 0: itself
-	Click         []byte                 `protobuf:"bytes,4,opt,name=click,proto3" json:"click,omitempty"`       // clicks.Origin of the last click that came with an order
-	Last          uint32                 `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`        // Unix day of the last visit by a link of their own
-	Days          uint64                 `protobuf:"fixed64,6,opt,name=days,proto3" json:"days,omitempty"`       // of these visits: the lowest bit is the last day, the next the one before it
-	Opened        [][]byte               `protobuf:"bytes,7,rep,name=opened,proto3" json:"opened,omitempty"`     // clicks.Origin of the last visits by links of their own, the latest at the end
-	Was           []uint32               `protobuf:"varint,671,rep,packed,name=was,proto3" json:"was,omitempty"` // other numbers that now stand for this customer
-	Bought        uint32                 `protobuf:"varint,672,opt,name=bought,proto3" json:"bought,omitempty"`  // Unix day of the first order that was reported
+	Ids           []string               `protobuf:"bytes,2,rep,name=ids,proto3" json:"ids,omitempty"`                               // several, if they turned out to be the same person
+	Into          uint32                 `protobuf:"varint,3,opt,name=into,proto3" json:"into,omitempty"`                            // the customer that this number now stands for; 0: itself
+	Click         []byte                 `protobuf:"bytes,4,opt,name=click,proto3" json:"click,omitempty"`                           // clicks.Origin of the last click that came with an order
+	Last          uint32                 `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`                            // Unix day of the last visit by a link of their own
+	Days          uint64                 `protobuf:"fixed64,6,opt,name=days,proto3" json:"days,omitempty"`                           // of these visits: the lowest bit is the last day, the next the one before it
+	Opened        [][]byte               `protobuf:"bytes,7,rep,name=opened,proto3" json:"opened,omitempty"`                         // clicks.Origin of the last visits by links of their own, the latest at the end
+	Was           []uint32               `protobuf:"varint,671,rep,packed,name=was,proto3" json:"was,omitempty"`                     // other numbers that now stand for this customer
+	Bought        uint32                 `protobuf:"varint,672,opt,name=bought,proto3" json:"bought,omitempty"`                      // Unix day of the first order that was reported
+	ImportId      uint64                 `protobuf:"varint,1200,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"` // of the import that named them last; 0: something else has since
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17397,7 +17949,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17410,7 +17962,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *Customer) GetDomain() string {
@@ -17476,6 +18028,13 @@ func (x *Customer) GetBought() uint32 {
 	return 0
 }
 
+func (x *Customer) GetImportId() uint64 {
+	if x != nil {
+		return x.ImportId
+	}
+	return 0
+}
+
 // CustomerBook says how many customers there are.
 type CustomerBook struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -17488,7 +18047,7 @@ type CustomerBook struct {
 
 func (x *CustomerBook) Reset() {
 	*x = CustomerBook{}
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17500,7 +18059,7 @@ func (x *CustomerBook) String() string {
 func (*CustomerBook) ProtoMessage() {}
 
 func (x *CustomerBook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17513,7 +18072,7 @@ func (x *CustomerBook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerBook.ProtoReflect.Descriptor instead.
 func (*CustomerBook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *CustomerBook) GetLast() uint32 {
@@ -17549,7 +18108,7 @@ type Tiers struct {
 
 func (x *Tiers) Reset() {
 	*x = Tiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17561,7 +18120,7 @@ func (x *Tiers) String() string {
 func (*Tiers) ProtoMessage() {}
 
 func (x *Tiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17574,7 +18133,7 @@ func (x *Tiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tiers.ProtoReflect.Descriptor instead.
 func (*Tiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *Tiers) GetKey() uint32 {
@@ -17620,7 +18179,7 @@ type Partner struct {
 
 func (x *Partner) Reset() {
 	*x = Partner{}
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17632,7 +18191,7 @@ func (x *Partner) String() string {
 func (*Partner) ProtoMessage() {}
 
 func (x *Partner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17645,7 +18204,7 @@ func (x *Partner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Partner.ProtoReflect.Descriptor instead.
 func (*Partner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *Partner) GetName() string {
@@ -17752,7 +18311,7 @@ type PartnerTerms struct {
 
 func (x *PartnerTerms) Reset() {
 	*x = PartnerTerms{}
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17764,7 +18323,7 @@ func (x *PartnerTerms) String() string {
 func (*PartnerTerms) ProtoMessage() {}
 
 func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17777,7 +18336,7 @@ func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartnerTerms.ProtoReflect.Descriptor instead.
 func (*PartnerTerms) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *PartnerTerms) GetSince() int64 {
@@ -17825,13 +18384,14 @@ type Commission struct {
 	Refunds       []*CommissionRefund    `protobuf:"bytes,670,rep,name=refunds,proto3" json:"refunds,omitempty"`             // in the order in which they came
 	Claimed       bool                   `protobuf:"varint,720,opt,name=claimed,proto3" json:"claimed,omitempty"`            // only a browser said which click it came from, and not at the time of the order
 	Since         int64                  `protobuf:"varint,721,opt,name=since,proto3" json:"since,omitempty"`                // Unix nanoseconds, cluster time: when it began to count as it does now
+	Named         bool                   `protobuf:"varint,1200,opt,name=named,proto3" json:"named,omitempty"`               // the shop named the partner: there need not have been a click
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Commission) Reset() {
 	*x = Commission{}
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17843,7 +18403,7 @@ func (x *Commission) String() string {
 func (*Commission) ProtoMessage() {}
 
 func (x *Commission) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17856,7 +18416,7 @@ func (x *Commission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commission.ProtoReflect.Descriptor instead.
 func (*Commission) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *Commission) GetAt() int64 {
@@ -17957,11 +18517,18 @@ func (x *Commission) GetSince() int64 {
 	return 0
 }
 
+func (x *Commission) GetNamed() bool {
+	if x != nil {
+		return x.Named
+	}
+	return false
+}
+
 // CommissionRefund takes back a part of a partner's order.
 type CommissionRefund struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	At            int64                  `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"`                       // Unix seconds when it was reported
-	Value         int64                  `protobuf:"varint,2,opt,name=value,proto3" json:"value,omitempty"`                 // without that of earlier refunds
+	Value         int64                  `protobuf:"varint,2,opt,name=value,proto3" json:"value,omitempty"`                 // without that of earlier refunds; negative: a refund that had been settled was undone
 	PaidAt        int64                  `protobuf:"varint,3,opt,name=paid_at,json=paidAt,proto3" json:"paid_at,omitempty"` // when it was taken from a payment; 0: not yet
 	Paid          int64                  `protobuf:"varint,4,opt,name=paid,proto3" json:"paid,omitempty"`                   // as in Commission, but negative
 	unknownFields protoimpl.UnknownFields
@@ -17970,7 +18537,7 @@ type CommissionRefund struct {
 
 func (x *CommissionRefund) Reset() {
 	*x = CommissionRefund{}
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17982,7 +18549,7 @@ func (x *CommissionRefund) String() string {
 func (*CommissionRefund) ProtoMessage() {}
 
 func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17995,7 +18562,7 @@ func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommissionRefund.ProtoReflect.Descriptor instead.
 func (*CommissionRefund) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *CommissionRefund) GetAt() int64 {
@@ -18055,7 +18622,7 @@ type SharedPage struct {
 
 func (x *SharedPage) Reset() {
 	*x = SharedPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18067,7 +18634,7 @@ func (x *SharedPage) String() string {
 func (*SharedPage) ProtoMessage() {}
 
 func (x *SharedPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18080,7 +18647,7 @@ func (x *SharedPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SharedPage.ProtoReflect.Descriptor instead.
 func (*SharedPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *SharedPage) GetName() string {
@@ -18228,7 +18795,7 @@ type ReachPlace struct {
 
 func (x *ReachPlace) Reset() {
 	*x = ReachPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18240,7 +18807,7 @@ func (x *ReachPlace) String() string {
 func (*ReachPlace) ProtoMessage() {}
 
 func (x *ReachPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18253,7 +18820,7 @@ func (x *ReachPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachPlace.ProtoReflect.Descriptor instead.
 func (*ReachPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *ReachPlace) GetDomain() string {
@@ -18287,7 +18854,7 @@ type Reach struct {
 
 func (x *Reach) Reset() {
 	*x = Reach{}
-	mi := &file_state_statepb_state_proto_msgTypes[216]
+	mi := &file_state_statepb_state_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18299,7 +18866,7 @@ func (x *Reach) String() string {
 func (*Reach) ProtoMessage() {}
 
 func (x *Reach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[216]
+	mi := &file_state_statepb_state_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18312,7 +18879,7 @@ func (x *Reach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reach.ProtoReflect.Descriptor instead.
 func (*Reach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *Reach) GetPlaces() []*ReachPlace {
@@ -18334,7 +18901,7 @@ type Author struct {
 
 func (x *Author) Reset() {
 	*x = Author{}
-	mi := &file_state_statepb_state_proto_msgTypes[217]
+	mi := &file_state_statepb_state_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18346,7 +18913,7 @@ func (x *Author) String() string {
 func (*Author) ProtoMessage() {}
 
 func (x *Author) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[217]
+	mi := &file_state_statepb_state_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18359,7 +18926,7 @@ func (x *Author) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Author.ProtoReflect.Descriptor instead.
 func (*Author) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *Author) GetId() string {
@@ -18394,7 +18961,7 @@ type Authorship struct {
 
 func (x *Authorship) Reset() {
 	*x = Authorship{}
-	mi := &file_state_statepb_state_proto_msgTypes[218]
+	mi := &file_state_statepb_state_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18406,7 +18973,7 @@ func (x *Authorship) String() string {
 func (*Authorship) ProtoMessage() {}
 
 func (x *Authorship) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[218]
+	mi := &file_state_statepb_state_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18419,7 +18986,7 @@ func (x *Authorship) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authorship.ProtoReflect.Descriptor instead.
 func (*Authorship) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *Authorship) GetMaker() *Author {
@@ -18447,7 +19014,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_state_statepb_state_proto_msgTypes[219]
+	mi := &file_state_statepb_state_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18459,7 +19026,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[219]
+	mi := &file_state_statepb_state_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18472,7 +19039,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *Adopt) GetKind() string {
@@ -18513,7 +19080,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\toperation\x18\x04 \x01(\tR\toperation\"9\n" +
 	"\vIdempotency\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
-	"\arequest\x18\x02 \x01(\fR\arequest\"\x928\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\"\xee9\n" +
 	"\tOperation\x12=\n" +
 	"\vcreate_link\x18\x01 \x01(\v2\x1a.suodi.state.v1.CreateLinkH\x00R\n" +
 	"createLink\x12=\n" +
@@ -18632,7 +19199,10 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\rdelete_filter\x18\x84\x02 \x01(\v2\x1c.suodi.state.v1.DeleteFilterH\x00R\fdeleteFilter\x12A\n" +
 	"\fput_campaign\x18\xae\x03 \x01(\v2\x1b.suodi.state.v1.PutCampaignH\x00R\vputCampaign\x12J\n" +
 	"\x0fdelete_campaign\x18\xaf\x03 \x01(\v2\x1e.suodi.state.v1.DeleteCampaignH\x00R\x0edeleteCampaign\x128\n" +
-	"\tadd_sales\x18\xb0\x03 \x01(\v2\x18.suodi.state.v1.AddSalesH\x00R\baddSales\x128\n" +
+	"\tadd_sales\x18\xb0\x03 \x01(\v2\x18.suodi.state.v1.AddSalesH\x00R\baddSales\x12D\n" +
+	"\rimport_orders\x18\xb0\t \x01(\v2\x1c.suodi.state.v1.ImportOrdersH\x00R\fimportOrders\x12N\n" +
+	"\x11undo_order_import\x18\xb1\t \x01(\v2\x1f.suodi.state.v1.UndoOrderImportH\x00R\x0fundoOrderImport\x12D\n" +
+	"\rrevert_orders\x18\xb2\t \x01(\v2\x1c.suodi.state.v1.RevertOrdersH\x00R\frevertOrders\x128\n" +
 	"\tput_share\x18\xb1\x03 \x01(\v2\x18.suodi.state.v1.PutShareH\x00R\bputShare\x12A\n" +
 	"\fdelete_share\x18\xb2\x03 \x01(\v2\x1b.suodi.state.v1.DeleteShareH\x00R\vdeleteShare\x127\n" +
 	"\bannounce\x18\xb3\x03 \x01(\v2\x18.suodi.state.v1.AnnounceH\x00R\bannounce\x12<\n" +
@@ -18923,10 +19493,52 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04type\x18\x03 \x01(\tR\x04type\x12-\n" +
 	"\x04link\x18\x04 \x01(\v2\x19.suodi.state.v1.EventLinkR\x04link\x12\x12\n" +
 	"\x04tags\x18\x05 \x03(\tR\x04tags\x12\x1a\n" +
-	"\bcampaign\x18\x06 \x01(\tR\bcampaign\"L\n" +
+	"\bcampaign\x18\x06 \x01(\tR\bcampaign\"j\n" +
 	"\bAddSales\x12)\n" +
 	"\x05sales\x18\x01 \x03(\v2\x13.suodi.feed.v1.SaleR\x05sales\x12\x15\n" +
-	"\x05space\x18\xcc\b \x01(\tR\x05space\"\xc2\x01\n" +
+	"\x05space\x18\xcc\b \x01(\tR\x05space\x12\x1c\n" +
+	"\timport_id\x18\xb0\t \x01(\x04R\bimportId\"C\n" +
+	"\fImportOrders\x123\n" +
+	"\x06record\x18\x01 \x01(\v2\x1b.suodi.state.v1.OrderImportR\x06record\";\n" +
+	"\x0fUndoOrderImport\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
+	"\adomains\x18\x02 \x03(\tR\adomains\"8\n" +
+	"\fRevertOrders\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
+	"\adomains\x18\x02 \x03(\tR\adomains\"\x9d\x04\n" +
+	"\vOrderImport\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04file\x18\x02 \x01(\tR\x04file\x12\x18\n" +
+	"\adomains\x18\x03 \x03(\tR\adomains\x12\x14\n" +
+	"\x05space\x18\x04 \x01(\tR\x05space\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\x05 \x01(\x03R\tcreatedAt\x12\x1d\n" +
+	"\n" +
+	"created_by\x18\x06 \x01(\tR\tcreatedBy\x12\x16\n" +
+	"\x06orders\x18\a \x01(\rR\x06orders\x12+\n" +
+	"\x04sums\x18\b \x03(\v2\x17.suodi.state.v1.SaleSumR\x04sums\x12\x1b\n" +
+	"\tfirst_day\x18\t \x01(\tR\bfirstDay\x12\x19\n" +
+	"\blast_day\x18\n" +
+	" \x01(\tR\alastDay\x12\x18\n" +
+	"\areports\x18\v \x01(\rR\areports\x12\x16\n" +
+	"\x06stored\x18\f \x01(\rR\x06stored\x12:\n" +
+	"\x06status\x18\r \x01(\x0e2\".suodi.state.v1.OrderImport.StatusR\x06status\x12\x18\n" +
+	"\aremoved\x18\x0e \x01(\rR\aremoved\x12\x1a\n" +
+	"\brestored\x18\x0f \x01(\rR\brestored\x12\x12\n" +
+	"\x04kept\x18\x10 \x01(\rR\x04kept\"G\n" +
+	"\x06Status\x12\x16\n" +
+	"\x12STATUS_UNSPECIFIED\x10\x00\x12\x12\n" +
+	"\x0eSTATUS_UNDOING\x10\x01\x12\x11\n" +
+	"\rSTATUS_UNDONE\x10\x02\"e\n" +
+	"\n" +
+	"SaleBefore\x12'\n" +
+	"\x04sale\x18\x01 \x01(\v2\x13.suodi.feed.v1.SaleR\x04sale\x12.\n" +
+	"\x04paid\x18\x02 \x01(\v2\x1a.suodi.state.v1.CommissionR\x04paid\"u\n" +
+	"\x0eCustomerBefore\x12\x18\n" +
+	"\aexisted\x18\x01 \x01(\bR\aexisted\x12\x14\n" +
+	"\x05click\x18\x02 \x01(\fR\x05click\x12\x16\n" +
+	"\x06bought\x18\x03 \x01(\rR\x06bought\x12\x1b\n" +
+	"\timport_id\x18\x04 \x01(\x04R\bimportId\"\xc2\x01\n" +
 	"\x0fChangeCustomers\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x10\n" +
 	"\x03ids\x18\x02 \x03(\tR\x03ids\x12>\n" +
@@ -19367,7 +19979,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bgiven_up\x18\a \x01(\bR\agivenUp\"Y\n" +
 	"\x06Result\x123\n" +
 	"\boutcomes\x18\x01 \x03(\v2\x17.suodi.state.v1.OutcomeR\boutcomes\x12\x1a\n" +
-	"\breplayed\x18\x02 \x01(\bR\breplayed\"\xfd\x04\n" +
+	"\breplayed\x18\x02 \x01(\bR\breplayed\"\xbe\x05\n" +
 	"\aOutcome\x121\n" +
 	"\arefusal\x18\x01 \x01(\x0e2\x17.suodi.state.v1.RefusalR\arefusal\x123\n" +
 	"\brevision\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\x12(\n" +
@@ -19384,7 +19996,8 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x06leases\x18F \x03(\v2\x14.suodi.feed.v1.LeaseR\x06leases\x12E\n" +
 	"\x0fclick_positions\x18x \x03(\v2\x1c.suodi.feed.v1.ClickPositionR\x0eclickPositions\x12\x15\n" +
 	"\x05known\x18\xcd\x06 \x01(\rR\x05known\x12\x19\n" +
-	"\aforeign\x18\xcc\b \x03(\rR\aforeign\"\xa2\x04\n" +
+	"\aforeign\x18\xcc\b \x03(\rR\aforeign\x12?\n" +
+	"\forder_import\x18\xb0\t \x01(\v2\x1b.suodi.state.v1.OrderImportR\vorderImport\"\xa2\x04\n" +
 	"\x06Import\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\arequest\x18\x02 \x01(\fR\arequest\x12\x12\n" +
@@ -19953,7 +20566,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\vunconfirmed\x18\x05 \x01(\x03R\vunconfirmed\x12\x14\n" +
 	"\x05value\x18\x06 \x01(\x03R\x05value\x12\x16\n" +
 	"\x06delays\x18\a \x03(\rR\x06delays\x12\x18\n" +
-	"\aby_bots\x18\xf2\a \x01(\x03R\x06byBots\"\xca\x01\n" +
+	"\aby_bots\x18\xf2\a \x01(\x03R\x06byBots\"\xe8\x01\n" +
 	"\bCustomer\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x10\n" +
 	"\x03ids\x18\x02 \x03(\tR\x03ids\x12\x12\n" +
@@ -19963,7 +20576,8 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04days\x18\x06 \x01(\x06R\x04days\x12\x16\n" +
 	"\x06opened\x18\a \x03(\fR\x06opened\x12\x11\n" +
 	"\x03was\x18\x9f\x05 \x03(\rR\x03was\x12\x17\n" +
-	"\x06bought\x18\xa0\x05 \x01(\rR\x06bought\"S\n" +
+	"\x06bought\x18\xa0\x05 \x01(\rR\x06bought\x12\x1c\n" +
+	"\timport_id\x18\xb0\t \x01(\x04R\bimportId\"S\n" +
 	"\fCustomerBook\x12\x12\n" +
 	"\x04last\x18\x01 \x01(\rR\x04last\x12\x15\n" +
 	"\x05epoch\x18\xd0\x05 \x01(\rR\x05epoch\x12\x18\n" +
@@ -19997,7 +20611,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12\x14\n" +
 	"\x05share\x18\x02 \x01(\rR\x05share\x12\x16\n" +
 	"\x06window\x18\x03 \x01(\rR\x06window\x12\x12\n" +
-	"\x04hold\x18\x04 \x01(\rR\x04hold\"\x82\x03\n" +
+	"\x04hold\x18\x04 \x01(\rR\x04hold\"\x99\x03\n" +
 	"\n" +
 	"Commission\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x18\n" +
@@ -20014,7 +20628,8 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04paid\x18\r \x01(\x03R\x04paid\x12;\n" +
 	"\arefunds\x18\x9e\x05 \x03(\v2 .suodi.state.v1.CommissionRefundR\arefunds\x12\x19\n" +
 	"\aclaimed\x18\xd0\x05 \x01(\bR\aclaimed\x12\x15\n" +
-	"\x05since\x18\xd1\x05 \x01(\x03R\x05since\"e\n" +
+	"\x05since\x18\xd1\x05 \x01(\x03R\x05since\x12\x15\n" +
+	"\x05named\x18\xb0\t \x01(\bR\x05named\"e\n" +
 	"\x10CommissionRefund\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value\x12\x17\n" +
@@ -20145,549 +20760,565 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 	return file_state_statepb_state_proto_rawDescData
 }
 
-var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 220)
+var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 226)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
 	(ImportStatus)(0),            // 2: suodi.state.v1.ImportStatus
 	(Happened)(0),                // 3: suodi.state.v1.Happened
-	(ChangeCustomers_Change)(0),  // 4: suodi.state.v1.ChangeCustomers.Change
-	(*Command)(nil),              // 5: suodi.state.v1.Command
-	(*Origin)(nil),               // 6: suodi.state.v1.Origin
-	(*Idempotency)(nil),          // 7: suodi.state.v1.Idempotency
-	(*Operation)(nil),            // 8: suodi.state.v1.Operation
-	(*KnownEdge)(nil),            // 9: suodi.state.v1.KnownEdge
-	(*NoteEdges)(nil),            // 10: suodi.state.v1.NoteEdges
-	(*ForgetEdge)(nil),           // 11: suodi.state.v1.ForgetEdge
-	(*Acme)(nil),                 // 12: suodi.state.v1.Acme
-	(*PutAcme)(nil),              // 13: suodi.state.v1.PutAcme
-	(*AcmeAccount)(nil),          // 14: suodi.state.v1.AcmeAccount
-	(*PutAcmeAccount)(nil),       // 15: suodi.state.v1.PutAcmeAccount
-	(*ManagedCertificate)(nil),   // 16: suodi.state.v1.ManagedCertificate
-	(*CertificateOrder)(nil),     // 17: suodi.state.v1.CertificateOrder
-	(*PutCertificate)(nil),       // 18: suodi.state.v1.PutCertificate
-	(*DeleteCertificate)(nil),    // 19: suodi.state.v1.DeleteCertificate
-	(*RenewCertificate)(nil),     // 20: suodi.state.v1.RenewCertificate
-	(*NoteOrder)(nil),            // 21: suodi.state.v1.NoteOrder
-	(*PutChallenge)(nil),         // 22: suodi.state.v1.PutChallenge
-	(*StoreCertificate)(nil),     // 23: suodi.state.v1.StoreCertificate
-	(*AddClicks)(nil),            // 24: suodi.state.v1.AddClicks
-	(*ClickRows)(nil),            // 25: suodi.state.v1.ClickRows
-	(*ClickProgress)(nil),        // 26: suodi.state.v1.ClickProgress
-	(*CompactClicks)(nil),        // 27: suodi.state.v1.CompactClicks
-	(*ClickCompaction)(nil),      // 28: suodi.state.v1.ClickCompaction
-	(*ExpireClicks)(nil),         // 29: suodi.state.v1.ExpireClicks
-	(*PutVisitorKeys)(nil),       // 30: suodi.state.v1.PutVisitorKeys
-	(*ClickSpool)(nil),           // 31: suodi.state.v1.ClickSpool
-	(*ClickTotal)(nil),           // 32: suodi.state.v1.ClickTotal
-	(*CreateLink)(nil),           // 33: suodi.state.v1.CreateLink
-	(*UpdateLink)(nil),           // 34: suodi.state.v1.UpdateLink
-	(*DeleteLink)(nil),           // 35: suodi.state.v1.DeleteLink
-	(*RestoreLink)(nil),          // 36: suodi.state.v1.RestoreLink
-	(*RenameLink)(nil),           // 37: suodi.state.v1.RenameLink
-	(*PurgeTrash)(nil),           // 38: suodi.state.v1.PurgeTrash
-	(*KeepTrash)(nil),            // 39: suodi.state.v1.KeepTrash
-	(*PutDomain)(nil),            // 40: suodi.state.v1.PutDomain
-	(*PutPlatform)(nil),          // 41: suodi.state.v1.PutPlatform
-	(*PutChunk)(nil),             // 42: suodi.state.v1.PutChunk
-	(*StageFilter)(nil),          // 43: suodi.state.v1.StageFilter
-	(*PromoteFilter)(nil),        // 44: suodi.state.v1.PromoteFilter
-	(*Placing)(nil),              // 45: suodi.state.v1.Placing
-	(*Trial)(nil),                // 46: suodi.state.v1.Trial
-	(*HaltCanary)(nil),           // 47: suodi.state.v1.HaltCanary
-	(*PutSecret)(nil),            // 48: suodi.state.v1.PutSecret
-	(*PutAuthority)(nil),         // 49: suodi.state.v1.PutAuthority
-	(*PutJoinToken)(nil),         // 50: suodi.state.v1.PutJoinToken
-	(*RedeemJoinToken)(nil),      // 51: suodi.state.v1.RedeemJoinToken
-	(*DeleteJoinToken)(nil),      // 52: suodi.state.v1.DeleteJoinToken
-	(*IssueCertificate)(nil),     // 53: suodi.state.v1.IssueCertificate
-	(*RevokeIdentity)(nil),       // 54: suodi.state.v1.RevokeIdentity
-	(*PutSigner)(nil),            // 55: suodi.state.v1.PutSigner
-	(*RollbackFilter)(nil),       // 56: suodi.state.v1.RollbackFilter
-	(*DeleteFilter)(nil),         // 57: suodi.state.v1.DeleteFilter
-	(*PutChain)(nil),             // 58: suodi.state.v1.PutChain
-	(*PutToken)(nil),             // 59: suodi.state.v1.PutToken
-	(*DeleteToken)(nil),          // 60: suodi.state.v1.DeleteToken
-	(*PutTemplate)(nil),          // 61: suodi.state.v1.PutTemplate
-	(*DeleteTemplate)(nil),       // 62: suodi.state.v1.DeleteTemplate
-	(*PutCampaign)(nil),          // 63: suodi.state.v1.PutCampaign
-	(*DeleteCampaign)(nil),       // 64: suodi.state.v1.DeleteCampaign
-	(*PutShare)(nil),             // 65: suodi.state.v1.PutShare
-	(*DeleteShare)(nil),          // 66: suodi.state.v1.DeleteShare
-	(*Announce)(nil),             // 67: suodi.state.v1.Announce
-	(*AddSales)(nil),             // 68: suodi.state.v1.AddSales
-	(*ChangeCustomers)(nil),      // 69: suodi.state.v1.ChangeCustomers
-	(*PutTiers)(nil),             // 70: suodi.state.v1.PutTiers
-	(*PutPartner)(nil),           // 71: suodi.state.v1.PutPartner
-	(*DeletePartner)(nil),        // 72: suodi.state.v1.DeletePartner
-	(*SettleCommissions)(nil),    // 73: suodi.state.v1.SettleCommissions
-	(*PutUser)(nil),              // 74: suodi.state.v1.PutUser
-	(*RemoveUser)(nil),           // 75: suodi.state.v1.RemoveUser
-	(*PutReport)(nil),            // 76: suodi.state.v1.PutReport
-	(*DeleteReport)(nil),         // 77: suodi.state.v1.DeleteReport
-	(*PutSpace)(nil),             // 78: suodi.state.v1.PutSpace
-	(*DeleteSpace)(nil),          // 79: suodi.state.v1.DeleteSpace
-	(*PutInvitation)(nil),        // 80: suodi.state.v1.PutInvitation
-	(*DeleteInvitation)(nil),     // 81: suodi.state.v1.DeleteInvitation
-	(*PutSession)(nil),           // 82: suodi.state.v1.PutSession
-	(*EndSessions)(nil),          // 83: suodi.state.v1.EndSessions
-	(*PutProvider)(nil),          // 84: suodi.state.v1.PutProvider
-	(*DeleteProvider)(nil),       // 85: suodi.state.v1.DeleteProvider
-	(*PutApplicant)(nil),         // 86: suodi.state.v1.PutApplicant
-	(*DeleteApplicant)(nil),      // 87: suodi.state.v1.DeleteApplicant
-	(*Applicant)(nil),            // 88: suodi.state.v1.Applicant
-	(*PutMail)(nil),              // 89: suodi.state.v1.PutMail
-	(*PutDomainFile)(nil),        // 90: suodi.state.v1.PutDomainFile
-	(*DeleteDomainFile)(nil),     // 91: suodi.state.v1.DeleteDomainFile
-	(*RotateToken)(nil),          // 92: suodi.state.v1.RotateToken
-	(*TouchTokens)(nil),          // 93: suodi.state.v1.TouchTokens
-	(*TokenUse)(nil),             // 94: suodi.state.v1.TokenUse
-	(*NoteRefused)(nil),          // 95: suodi.state.v1.NoteRefused
-	(*KeepAudit)(nil),            // 96: suodi.state.v1.KeepAudit
-	(*BeginImport)(nil),          // 97: suodi.state.v1.BeginImport
-	(*ImportLinks)(nil),          // 98: suodi.state.v1.ImportLinks
-	(*ImportedLink)(nil),         // 99: suodi.state.v1.ImportedLink
-	(*RowNote)(nil),              // 100: suodi.state.v1.RowNote
-	(*EndImport)(nil),            // 101: suodi.state.v1.EndImport
-	(*ChangeOwnership)(nil),      // 102: suodi.state.v1.ChangeOwnership
-	(*NoteHealth)(nil),           // 103: suodi.state.v1.NoteHealth
-	(*Checkup)(nil),              // 104: suodi.state.v1.Checkup
-	(*Health)(nil),               // 105: suodi.state.v1.Health
-	(*LeaseVisits)(nil),          // 106: suodi.state.v1.LeaseVisits
-	(*ReturnVisits)(nil),         // 107: suodi.state.v1.ReturnVisits
-	(*VisitCounter)(nil),         // 108: suodi.state.v1.VisitCounter
-	(*VisitEpoch)(nil),           // 109: suodi.state.v1.VisitEpoch
-	(*VisitRange)(nil),           // 110: suodi.state.v1.VisitRange
-	(*VisitLease)(nil),           // 111: suodi.state.v1.VisitLease
-	(*LinkVersion)(nil),          // 112: suodi.state.v1.LinkVersion
-	(*PutMember)(nil),            // 113: suodi.state.v1.PutMember
-	(*RemoveMember)(nil),         // 114: suodi.state.v1.RemoveMember
-	(*PutCluster)(nil),           // 115: suodi.state.v1.PutCluster
-	(*RaiseClusterVersion)(nil),  // 116: suodi.state.v1.RaiseClusterVersion
-	(*ConfirmTime)(nil),          // 117: suodi.state.v1.ConfirmTime
-	(*ConfirmedTime)(nil),        // 118: suodi.state.v1.ConfirmedTime
-	(*DeletionNotes)(nil),        // 119: suodi.state.v1.DeletionNotes
-	(*DeletionNote)(nil),         // 120: suodi.state.v1.DeletionNote
-	(*Member)(nil),               // 121: suodi.state.v1.Member
-	(*Cluster)(nil),              // 122: suodi.state.v1.Cluster
-	(*PutBlocklist)(nil),         // 123: suodi.state.v1.PutBlocklist
-	(*PutBlocklistPart)(nil),     // 124: suodi.state.v1.PutBlocklistPart
-	(*EditBlocklist)(nil),        // 125: suodi.state.v1.EditBlocklist
-	(*BlockNote)(nil),            // 126: suodi.state.v1.BlockNote
-	(*PartEdit)(nil),             // 127: suodi.state.v1.PartEdit
-	(*DeleteBlocklist)(nil),      // 128: suodi.state.v1.DeleteBlocklist
-	(*Blocklist)(nil),            // 129: suodi.state.v1.Blocklist
-	(*ListChange)(nil),           // 130: suodi.state.v1.ListChange
-	(*PutWebhook)(nil),           // 131: suodi.state.v1.PutWebhook
-	(*DeleteWebhook)(nil),        // 132: suodi.state.v1.DeleteWebhook
-	(*NoteDelivery)(nil),         // 133: suodi.state.v1.NoteDelivery
-	(*NoteDeliveries)(nil),       // 134: suodi.state.v1.NoteDeliveries
-	(*Redeliver)(nil),            // 135: suodi.state.v1.Redeliver
-	(*TestWebhook)(nil),          // 136: suodi.state.v1.TestWebhook
-	(*RemindLive)(nil),           // 137: suodi.state.v1.RemindLive
-	(*PutWeekPicture)(nil),       // 138: suodi.state.v1.PutWeekPicture
-	(*PutGroupMembers)(nil),      // 139: suodi.state.v1.PutGroupMembers
-	(*PostToGroup)(nil),          // 140: suodi.state.v1.PostToGroup
-	(*RenewLiveSecret)(nil),      // 141: suodi.state.v1.RenewLiveSecret
-	(*ExpireLinks)(nil),          // 142: suodi.state.v1.ExpireLinks
-	(*Webhook)(nil),              // 143: suodi.state.v1.Webhook
-	(*Outbox)(nil),               // 144: suodi.state.v1.Outbox
-	(*Event)(nil),                // 145: suodi.state.v1.Event
-	(*EventSlugs)(nil),           // 146: suodi.state.v1.EventSlugs
-	(*EventLog)(nil),             // 147: suodi.state.v1.EventLog
-	(*EventLink)(nil),            // 148: suodi.state.v1.EventLink
-	(*EventPost)(nil),            // 149: suodi.state.v1.EventPost
-	(*EventSlot)(nil),            // 150: suodi.state.v1.EventSlot
-	(*Delivery)(nil),             // 151: suodi.state.v1.Delivery
-	(*Result)(nil),               // 152: suodi.state.v1.Result
-	(*Outcome)(nil),              // 153: suodi.state.v1.Outcome
-	(*Import)(nil),               // 154: suodi.state.v1.Import
-	(*RowSpan)(nil),              // 155: suodi.state.v1.RowSpan
-	(*Link)(nil),                 // 156: suodi.state.v1.Link
-	(*LinkPlace)(nil),            // 157: suodi.state.v1.LinkPlace
-	(*LinkReach)(nil),            // 158: suodi.state.v1.LinkReach
-	(*Week)(nil),                 // 159: suodi.state.v1.Week
-	(*Entry)(nil),                // 160: suodi.state.v1.Entry
-	(*Live)(nil),                 // 161: suodi.state.v1.Live
-	(*FormerTopic)(nil),          // 162: suodi.state.v1.FormerTopic
-	(*Slot)(nil),                 // 163: suodi.state.v1.Slot
-	(*Quota)(nil),                // 164: suodi.state.v1.Quota
-	(*Route)(nil),                // 165: suodi.state.v1.Route
-	(*Split)(nil),                // 166: suodi.state.v1.Split
-	(*Share)(nil),                // 167: suodi.state.v1.Share
-	(*Utm)(nil),                  // 168: suodi.state.v1.Utm
-	(*DeepLinks)(nil),            // 169: suodi.state.v1.DeepLinks
-	(*Card)(nil),                 // 170: suodi.state.v1.Card
-	(*Domain)(nil),               // 171: suodi.state.v1.Domain
-	(*Filter)(nil),               // 172: suodi.state.v1.Filter
-	(*Canary)(nil),               // 173: suodi.state.v1.Canary
-	(*FilterEvent)(nil),          // 174: suodi.state.v1.FilterEvent
-	(*FilterVersion)(nil),        // 175: suodi.state.v1.FilterVersion
-	(*Upload)(nil),               // 176: suodi.state.v1.Upload
-	(*Chain)(nil),                // 177: suodi.state.v1.Chain
-	(*Place)(nil),                // 178: suodi.state.v1.Place
-	(*Token)(nil),                // 179: suodi.state.v1.Token
-	(*Session)(nil),              // 180: suodi.state.v1.Session
-	(*User)(nil),                 // 181: suodi.state.v1.User
-	(*Role)(nil),                 // 182: suodi.state.v1.Role
-	(*Passkey)(nil),              // 183: suodi.state.v1.Passkey
-	(*Identity)(nil),             // 184: suodi.state.v1.Identity
-	(*Provider)(nil),             // 185: suodi.state.v1.Provider
-	(*GroupRole)(nil),            // 186: suodi.state.v1.GroupRole
-	(*Mail)(nil),                 // 187: suodi.state.v1.Mail
-	(*Space)(nil),                // 188: suodi.state.v1.Space
-	(*Report)(nil),               // 189: suodi.state.v1.Report
-	(*Invitation)(nil),           // 190: suodi.state.v1.Invitation
-	(*AuditRecord)(nil),          // 191: suodi.state.v1.AuditRecord
-	(*AuditEntity)(nil),          // 192: suodi.state.v1.AuditEntity
-	(*AuditLog)(nil),             // 193: suodi.state.v1.AuditLog
-	(*Authority)(nil),            // 194: suodi.state.v1.Authority
-	(*SigningKey)(nil),           // 195: suodi.state.v1.SigningKey
-	(*JoinToken)(nil),            // 196: suodi.state.v1.JoinToken
-	(*NodeIdentity)(nil),         // 197: suodi.state.v1.NodeIdentity
-	(*NodeCertificate)(nil),      // 198: suodi.state.v1.NodeCertificate
-	(*Revoked)(nil),              // 199: suodi.state.v1.Revoked
-	(*CachedResult)(nil),         // 200: suodi.state.v1.CachedResult
-	(*Template)(nil),             // 201: suodi.state.v1.Template
-	(*KitUse)(nil),               // 202: suodi.state.v1.KitUse
-	(*PutKitUse)(nil),            // 203: suodi.state.v1.PutKitUse
-	(*DeleteKitUse)(nil),         // 204: suodi.state.v1.DeleteKitUse
-	(*LinkPage)(nil),             // 205: suodi.state.v1.LinkPage
-	(*Button)(nil),               // 206: suodi.state.v1.Button
-	(*Campaign)(nil),             // 207: suodi.state.v1.Campaign
-	(*ReportRecipients)(nil),     // 208: suodi.state.v1.ReportRecipients
-	(*MailRecipient)(nil),        // 209: suodi.state.v1.MailRecipient
-	(*ChosenWebhook)(nil),        // 210: suodi.state.v1.ChosenWebhook
-	(*SaleSum)(nil),              // 211: suodi.state.v1.SaleSum
-	(*Customer)(nil),             // 212: suodi.state.v1.Customer
-	(*CustomerBook)(nil),         // 213: suodi.state.v1.CustomerBook
-	(*Tiers)(nil),                // 214: suodi.state.v1.Tiers
-	(*Partner)(nil),              // 215: suodi.state.v1.Partner
-	(*PartnerTerms)(nil),         // 216: suodi.state.v1.PartnerTerms
-	(*Commission)(nil),           // 217: suodi.state.v1.Commission
-	(*CommissionRefund)(nil),     // 218: suodi.state.v1.CommissionRefund
-	(*SharedPage)(nil),           // 219: suodi.state.v1.SharedPage
-	(*ReachPlace)(nil),           // 220: suodi.state.v1.ReachPlace
-	(*Reach)(nil),                // 221: suodi.state.v1.Reach
-	(*Author)(nil),               // 222: suodi.state.v1.Author
-	(*Authorship)(nil),           // 223: suodi.state.v1.Authorship
-	(*Adopt)(nil),                // 224: suodi.state.v1.Adopt
-	(*feedpb.Revision)(nil),      // 225: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 226: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 227: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 228: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 229: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 230: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 231: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 232: suodi.feed.v1.LeaseRest
-	(*feedpb.Lease)(nil),         // 233: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 234: suodi.feed.v1.FilterBinding
+	(OrderImport_Status)(0),      // 4: suodi.state.v1.OrderImport.Status
+	(ChangeCustomers_Change)(0),  // 5: suodi.state.v1.ChangeCustomers.Change
+	(*Command)(nil),              // 6: suodi.state.v1.Command
+	(*Origin)(nil),               // 7: suodi.state.v1.Origin
+	(*Idempotency)(nil),          // 8: suodi.state.v1.Idempotency
+	(*Operation)(nil),            // 9: suodi.state.v1.Operation
+	(*KnownEdge)(nil),            // 10: suodi.state.v1.KnownEdge
+	(*NoteEdges)(nil),            // 11: suodi.state.v1.NoteEdges
+	(*ForgetEdge)(nil),           // 12: suodi.state.v1.ForgetEdge
+	(*Acme)(nil),                 // 13: suodi.state.v1.Acme
+	(*PutAcme)(nil),              // 14: suodi.state.v1.PutAcme
+	(*AcmeAccount)(nil),          // 15: suodi.state.v1.AcmeAccount
+	(*PutAcmeAccount)(nil),       // 16: suodi.state.v1.PutAcmeAccount
+	(*ManagedCertificate)(nil),   // 17: suodi.state.v1.ManagedCertificate
+	(*CertificateOrder)(nil),     // 18: suodi.state.v1.CertificateOrder
+	(*PutCertificate)(nil),       // 19: suodi.state.v1.PutCertificate
+	(*DeleteCertificate)(nil),    // 20: suodi.state.v1.DeleteCertificate
+	(*RenewCertificate)(nil),     // 21: suodi.state.v1.RenewCertificate
+	(*NoteOrder)(nil),            // 22: suodi.state.v1.NoteOrder
+	(*PutChallenge)(nil),         // 23: suodi.state.v1.PutChallenge
+	(*StoreCertificate)(nil),     // 24: suodi.state.v1.StoreCertificate
+	(*AddClicks)(nil),            // 25: suodi.state.v1.AddClicks
+	(*ClickRows)(nil),            // 26: suodi.state.v1.ClickRows
+	(*ClickProgress)(nil),        // 27: suodi.state.v1.ClickProgress
+	(*CompactClicks)(nil),        // 28: suodi.state.v1.CompactClicks
+	(*ClickCompaction)(nil),      // 29: suodi.state.v1.ClickCompaction
+	(*ExpireClicks)(nil),         // 30: suodi.state.v1.ExpireClicks
+	(*PutVisitorKeys)(nil),       // 31: suodi.state.v1.PutVisitorKeys
+	(*ClickSpool)(nil),           // 32: suodi.state.v1.ClickSpool
+	(*ClickTotal)(nil),           // 33: suodi.state.v1.ClickTotal
+	(*CreateLink)(nil),           // 34: suodi.state.v1.CreateLink
+	(*UpdateLink)(nil),           // 35: suodi.state.v1.UpdateLink
+	(*DeleteLink)(nil),           // 36: suodi.state.v1.DeleteLink
+	(*RestoreLink)(nil),          // 37: suodi.state.v1.RestoreLink
+	(*RenameLink)(nil),           // 38: suodi.state.v1.RenameLink
+	(*PurgeTrash)(nil),           // 39: suodi.state.v1.PurgeTrash
+	(*KeepTrash)(nil),            // 40: suodi.state.v1.KeepTrash
+	(*PutDomain)(nil),            // 41: suodi.state.v1.PutDomain
+	(*PutPlatform)(nil),          // 42: suodi.state.v1.PutPlatform
+	(*PutChunk)(nil),             // 43: suodi.state.v1.PutChunk
+	(*StageFilter)(nil),          // 44: suodi.state.v1.StageFilter
+	(*PromoteFilter)(nil),        // 45: suodi.state.v1.PromoteFilter
+	(*Placing)(nil),              // 46: suodi.state.v1.Placing
+	(*Trial)(nil),                // 47: suodi.state.v1.Trial
+	(*HaltCanary)(nil),           // 48: suodi.state.v1.HaltCanary
+	(*PutSecret)(nil),            // 49: suodi.state.v1.PutSecret
+	(*PutAuthority)(nil),         // 50: suodi.state.v1.PutAuthority
+	(*PutJoinToken)(nil),         // 51: suodi.state.v1.PutJoinToken
+	(*RedeemJoinToken)(nil),      // 52: suodi.state.v1.RedeemJoinToken
+	(*DeleteJoinToken)(nil),      // 53: suodi.state.v1.DeleteJoinToken
+	(*IssueCertificate)(nil),     // 54: suodi.state.v1.IssueCertificate
+	(*RevokeIdentity)(nil),       // 55: suodi.state.v1.RevokeIdentity
+	(*PutSigner)(nil),            // 56: suodi.state.v1.PutSigner
+	(*RollbackFilter)(nil),       // 57: suodi.state.v1.RollbackFilter
+	(*DeleteFilter)(nil),         // 58: suodi.state.v1.DeleteFilter
+	(*PutChain)(nil),             // 59: suodi.state.v1.PutChain
+	(*PutToken)(nil),             // 60: suodi.state.v1.PutToken
+	(*DeleteToken)(nil),          // 61: suodi.state.v1.DeleteToken
+	(*PutTemplate)(nil),          // 62: suodi.state.v1.PutTemplate
+	(*DeleteTemplate)(nil),       // 63: suodi.state.v1.DeleteTemplate
+	(*PutCampaign)(nil),          // 64: suodi.state.v1.PutCampaign
+	(*DeleteCampaign)(nil),       // 65: suodi.state.v1.DeleteCampaign
+	(*PutShare)(nil),             // 66: suodi.state.v1.PutShare
+	(*DeleteShare)(nil),          // 67: suodi.state.v1.DeleteShare
+	(*Announce)(nil),             // 68: suodi.state.v1.Announce
+	(*AddSales)(nil),             // 69: suodi.state.v1.AddSales
+	(*ImportOrders)(nil),         // 70: suodi.state.v1.ImportOrders
+	(*UndoOrderImport)(nil),      // 71: suodi.state.v1.UndoOrderImport
+	(*RevertOrders)(nil),         // 72: suodi.state.v1.RevertOrders
+	(*OrderImport)(nil),          // 73: suodi.state.v1.OrderImport
+	(*SaleBefore)(nil),           // 74: suodi.state.v1.SaleBefore
+	(*CustomerBefore)(nil),       // 75: suodi.state.v1.CustomerBefore
+	(*ChangeCustomers)(nil),      // 76: suodi.state.v1.ChangeCustomers
+	(*PutTiers)(nil),             // 77: suodi.state.v1.PutTiers
+	(*PutPartner)(nil),           // 78: suodi.state.v1.PutPartner
+	(*DeletePartner)(nil),        // 79: suodi.state.v1.DeletePartner
+	(*SettleCommissions)(nil),    // 80: suodi.state.v1.SettleCommissions
+	(*PutUser)(nil),              // 81: suodi.state.v1.PutUser
+	(*RemoveUser)(nil),           // 82: suodi.state.v1.RemoveUser
+	(*PutReport)(nil),            // 83: suodi.state.v1.PutReport
+	(*DeleteReport)(nil),         // 84: suodi.state.v1.DeleteReport
+	(*PutSpace)(nil),             // 85: suodi.state.v1.PutSpace
+	(*DeleteSpace)(nil),          // 86: suodi.state.v1.DeleteSpace
+	(*PutInvitation)(nil),        // 87: suodi.state.v1.PutInvitation
+	(*DeleteInvitation)(nil),     // 88: suodi.state.v1.DeleteInvitation
+	(*PutSession)(nil),           // 89: suodi.state.v1.PutSession
+	(*EndSessions)(nil),          // 90: suodi.state.v1.EndSessions
+	(*PutProvider)(nil),          // 91: suodi.state.v1.PutProvider
+	(*DeleteProvider)(nil),       // 92: suodi.state.v1.DeleteProvider
+	(*PutApplicant)(nil),         // 93: suodi.state.v1.PutApplicant
+	(*DeleteApplicant)(nil),      // 94: suodi.state.v1.DeleteApplicant
+	(*Applicant)(nil),            // 95: suodi.state.v1.Applicant
+	(*PutMail)(nil),              // 96: suodi.state.v1.PutMail
+	(*PutDomainFile)(nil),        // 97: suodi.state.v1.PutDomainFile
+	(*DeleteDomainFile)(nil),     // 98: suodi.state.v1.DeleteDomainFile
+	(*RotateToken)(nil),          // 99: suodi.state.v1.RotateToken
+	(*TouchTokens)(nil),          // 100: suodi.state.v1.TouchTokens
+	(*TokenUse)(nil),             // 101: suodi.state.v1.TokenUse
+	(*NoteRefused)(nil),          // 102: suodi.state.v1.NoteRefused
+	(*KeepAudit)(nil),            // 103: suodi.state.v1.KeepAudit
+	(*BeginImport)(nil),          // 104: suodi.state.v1.BeginImport
+	(*ImportLinks)(nil),          // 105: suodi.state.v1.ImportLinks
+	(*ImportedLink)(nil),         // 106: suodi.state.v1.ImportedLink
+	(*RowNote)(nil),              // 107: suodi.state.v1.RowNote
+	(*EndImport)(nil),            // 108: suodi.state.v1.EndImport
+	(*ChangeOwnership)(nil),      // 109: suodi.state.v1.ChangeOwnership
+	(*NoteHealth)(nil),           // 110: suodi.state.v1.NoteHealth
+	(*Checkup)(nil),              // 111: suodi.state.v1.Checkup
+	(*Health)(nil),               // 112: suodi.state.v1.Health
+	(*LeaseVisits)(nil),          // 113: suodi.state.v1.LeaseVisits
+	(*ReturnVisits)(nil),         // 114: suodi.state.v1.ReturnVisits
+	(*VisitCounter)(nil),         // 115: suodi.state.v1.VisitCounter
+	(*VisitEpoch)(nil),           // 116: suodi.state.v1.VisitEpoch
+	(*VisitRange)(nil),           // 117: suodi.state.v1.VisitRange
+	(*VisitLease)(nil),           // 118: suodi.state.v1.VisitLease
+	(*LinkVersion)(nil),          // 119: suodi.state.v1.LinkVersion
+	(*PutMember)(nil),            // 120: suodi.state.v1.PutMember
+	(*RemoveMember)(nil),         // 121: suodi.state.v1.RemoveMember
+	(*PutCluster)(nil),           // 122: suodi.state.v1.PutCluster
+	(*RaiseClusterVersion)(nil),  // 123: suodi.state.v1.RaiseClusterVersion
+	(*ConfirmTime)(nil),          // 124: suodi.state.v1.ConfirmTime
+	(*ConfirmedTime)(nil),        // 125: suodi.state.v1.ConfirmedTime
+	(*DeletionNotes)(nil),        // 126: suodi.state.v1.DeletionNotes
+	(*DeletionNote)(nil),         // 127: suodi.state.v1.DeletionNote
+	(*Member)(nil),               // 128: suodi.state.v1.Member
+	(*Cluster)(nil),              // 129: suodi.state.v1.Cluster
+	(*PutBlocklist)(nil),         // 130: suodi.state.v1.PutBlocklist
+	(*PutBlocklistPart)(nil),     // 131: suodi.state.v1.PutBlocklistPart
+	(*EditBlocklist)(nil),        // 132: suodi.state.v1.EditBlocklist
+	(*BlockNote)(nil),            // 133: suodi.state.v1.BlockNote
+	(*PartEdit)(nil),             // 134: suodi.state.v1.PartEdit
+	(*DeleteBlocklist)(nil),      // 135: suodi.state.v1.DeleteBlocklist
+	(*Blocklist)(nil),            // 136: suodi.state.v1.Blocklist
+	(*ListChange)(nil),           // 137: suodi.state.v1.ListChange
+	(*PutWebhook)(nil),           // 138: suodi.state.v1.PutWebhook
+	(*DeleteWebhook)(nil),        // 139: suodi.state.v1.DeleteWebhook
+	(*NoteDelivery)(nil),         // 140: suodi.state.v1.NoteDelivery
+	(*NoteDeliveries)(nil),       // 141: suodi.state.v1.NoteDeliveries
+	(*Redeliver)(nil),            // 142: suodi.state.v1.Redeliver
+	(*TestWebhook)(nil),          // 143: suodi.state.v1.TestWebhook
+	(*RemindLive)(nil),           // 144: suodi.state.v1.RemindLive
+	(*PutWeekPicture)(nil),       // 145: suodi.state.v1.PutWeekPicture
+	(*PutGroupMembers)(nil),      // 146: suodi.state.v1.PutGroupMembers
+	(*PostToGroup)(nil),          // 147: suodi.state.v1.PostToGroup
+	(*RenewLiveSecret)(nil),      // 148: suodi.state.v1.RenewLiveSecret
+	(*ExpireLinks)(nil),          // 149: suodi.state.v1.ExpireLinks
+	(*Webhook)(nil),              // 150: suodi.state.v1.Webhook
+	(*Outbox)(nil),               // 151: suodi.state.v1.Outbox
+	(*Event)(nil),                // 152: suodi.state.v1.Event
+	(*EventSlugs)(nil),           // 153: suodi.state.v1.EventSlugs
+	(*EventLog)(nil),             // 154: suodi.state.v1.EventLog
+	(*EventLink)(nil),            // 155: suodi.state.v1.EventLink
+	(*EventPost)(nil),            // 156: suodi.state.v1.EventPost
+	(*EventSlot)(nil),            // 157: suodi.state.v1.EventSlot
+	(*Delivery)(nil),             // 158: suodi.state.v1.Delivery
+	(*Result)(nil),               // 159: suodi.state.v1.Result
+	(*Outcome)(nil),              // 160: suodi.state.v1.Outcome
+	(*Import)(nil),               // 161: suodi.state.v1.Import
+	(*RowSpan)(nil),              // 162: suodi.state.v1.RowSpan
+	(*Link)(nil),                 // 163: suodi.state.v1.Link
+	(*LinkPlace)(nil),            // 164: suodi.state.v1.LinkPlace
+	(*LinkReach)(nil),            // 165: suodi.state.v1.LinkReach
+	(*Week)(nil),                 // 166: suodi.state.v1.Week
+	(*Entry)(nil),                // 167: suodi.state.v1.Entry
+	(*Live)(nil),                 // 168: suodi.state.v1.Live
+	(*FormerTopic)(nil),          // 169: suodi.state.v1.FormerTopic
+	(*Slot)(nil),                 // 170: suodi.state.v1.Slot
+	(*Quota)(nil),                // 171: suodi.state.v1.Quota
+	(*Route)(nil),                // 172: suodi.state.v1.Route
+	(*Split)(nil),                // 173: suodi.state.v1.Split
+	(*Share)(nil),                // 174: suodi.state.v1.Share
+	(*Utm)(nil),                  // 175: suodi.state.v1.Utm
+	(*DeepLinks)(nil),            // 176: suodi.state.v1.DeepLinks
+	(*Card)(nil),                 // 177: suodi.state.v1.Card
+	(*Domain)(nil),               // 178: suodi.state.v1.Domain
+	(*Filter)(nil),               // 179: suodi.state.v1.Filter
+	(*Canary)(nil),               // 180: suodi.state.v1.Canary
+	(*FilterEvent)(nil),          // 181: suodi.state.v1.FilterEvent
+	(*FilterVersion)(nil),        // 182: suodi.state.v1.FilterVersion
+	(*Upload)(nil),               // 183: suodi.state.v1.Upload
+	(*Chain)(nil),                // 184: suodi.state.v1.Chain
+	(*Place)(nil),                // 185: suodi.state.v1.Place
+	(*Token)(nil),                // 186: suodi.state.v1.Token
+	(*Session)(nil),              // 187: suodi.state.v1.Session
+	(*User)(nil),                 // 188: suodi.state.v1.User
+	(*Role)(nil),                 // 189: suodi.state.v1.Role
+	(*Passkey)(nil),              // 190: suodi.state.v1.Passkey
+	(*Identity)(nil),             // 191: suodi.state.v1.Identity
+	(*Provider)(nil),             // 192: suodi.state.v1.Provider
+	(*GroupRole)(nil),            // 193: suodi.state.v1.GroupRole
+	(*Mail)(nil),                 // 194: suodi.state.v1.Mail
+	(*Space)(nil),                // 195: suodi.state.v1.Space
+	(*Report)(nil),               // 196: suodi.state.v1.Report
+	(*Invitation)(nil),           // 197: suodi.state.v1.Invitation
+	(*AuditRecord)(nil),          // 198: suodi.state.v1.AuditRecord
+	(*AuditEntity)(nil),          // 199: suodi.state.v1.AuditEntity
+	(*AuditLog)(nil),             // 200: suodi.state.v1.AuditLog
+	(*Authority)(nil),            // 201: suodi.state.v1.Authority
+	(*SigningKey)(nil),           // 202: suodi.state.v1.SigningKey
+	(*JoinToken)(nil),            // 203: suodi.state.v1.JoinToken
+	(*NodeIdentity)(nil),         // 204: suodi.state.v1.NodeIdentity
+	(*NodeCertificate)(nil),      // 205: suodi.state.v1.NodeCertificate
+	(*Revoked)(nil),              // 206: suodi.state.v1.Revoked
+	(*CachedResult)(nil),         // 207: suodi.state.v1.CachedResult
+	(*Template)(nil),             // 208: suodi.state.v1.Template
+	(*KitUse)(nil),               // 209: suodi.state.v1.KitUse
+	(*PutKitUse)(nil),            // 210: suodi.state.v1.PutKitUse
+	(*DeleteKitUse)(nil),         // 211: suodi.state.v1.DeleteKitUse
+	(*LinkPage)(nil),             // 212: suodi.state.v1.LinkPage
+	(*Button)(nil),               // 213: suodi.state.v1.Button
+	(*Campaign)(nil),             // 214: suodi.state.v1.Campaign
+	(*ReportRecipients)(nil),     // 215: suodi.state.v1.ReportRecipients
+	(*MailRecipient)(nil),        // 216: suodi.state.v1.MailRecipient
+	(*ChosenWebhook)(nil),        // 217: suodi.state.v1.ChosenWebhook
+	(*SaleSum)(nil),              // 218: suodi.state.v1.SaleSum
+	(*Customer)(nil),             // 219: suodi.state.v1.Customer
+	(*CustomerBook)(nil),         // 220: suodi.state.v1.CustomerBook
+	(*Tiers)(nil),                // 221: suodi.state.v1.Tiers
+	(*Partner)(nil),              // 222: suodi.state.v1.Partner
+	(*PartnerTerms)(nil),         // 223: suodi.state.v1.PartnerTerms
+	(*Commission)(nil),           // 224: suodi.state.v1.Commission
+	(*CommissionRefund)(nil),     // 225: suodi.state.v1.CommissionRefund
+	(*SharedPage)(nil),           // 226: suodi.state.v1.SharedPage
+	(*ReachPlace)(nil),           // 227: suodi.state.v1.ReachPlace
+	(*Reach)(nil),                // 228: suodi.state.v1.Reach
+	(*Author)(nil),               // 229: suodi.state.v1.Author
+	(*Authorship)(nil),           // 230: suodi.state.v1.Authorship
+	(*Adopt)(nil),                // 231: suodi.state.v1.Adopt
+	(*feedpb.Revision)(nil),      // 232: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 233: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 234: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 235: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 236: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 237: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 238: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 239: suodi.feed.v1.LeaseRest
+	(*feedpb.Lease)(nil),         // 240: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 241: suodi.feed.v1.FilterBinding
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
-	7,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
-	8,   // 1: suodi.state.v1.Command.operations:type_name -> suodi.state.v1.Operation
-	6,   // 2: suodi.state.v1.Command.origin:type_name -> suodi.state.v1.Origin
-	5,   // 3: suodi.state.v1.Command.batch:type_name -> suodi.state.v1.Command
-	33,  // 4: suodi.state.v1.Operation.create_link:type_name -> suodi.state.v1.CreateLink
-	34,  // 5: suodi.state.v1.Operation.update_link:type_name -> suodi.state.v1.UpdateLink
-	35,  // 6: suodi.state.v1.Operation.delete_link:type_name -> suodi.state.v1.DeleteLink
-	40,  // 7: suodi.state.v1.Operation.put_domain:type_name -> suodi.state.v1.PutDomain
-	41,  // 8: suodi.state.v1.Operation.put_platform:type_name -> suodi.state.v1.PutPlatform
-	43,  // 9: suodi.state.v1.Operation.stage_filter:type_name -> suodi.state.v1.StageFilter
-	44,  // 10: suodi.state.v1.Operation.promote_filter:type_name -> suodi.state.v1.PromoteFilter
-	56,  // 11: suodi.state.v1.Operation.rollback_filter:type_name -> suodi.state.v1.RollbackFilter
-	58,  // 12: suodi.state.v1.Operation.put_chain:type_name -> suodi.state.v1.PutChain
-	59,  // 13: suodi.state.v1.Operation.put_token:type_name -> suodi.state.v1.PutToken
-	60,  // 14: suodi.state.v1.Operation.delete_token:type_name -> suodi.state.v1.DeleteToken
-	42,  // 15: suodi.state.v1.Operation.put_chunk:type_name -> suodi.state.v1.PutChunk
-	47,  // 16: suodi.state.v1.Operation.halt_canary:type_name -> suodi.state.v1.HaltCanary
-	48,  // 17: suodi.state.v1.Operation.put_secret:type_name -> suodi.state.v1.PutSecret
-	61,  // 18: suodi.state.v1.Operation.put_template:type_name -> suodi.state.v1.PutTemplate
-	62,  // 19: suodi.state.v1.Operation.delete_template:type_name -> suodi.state.v1.DeleteTemplate
-	90,  // 20: suodi.state.v1.Operation.put_domain_file:type_name -> suodi.state.v1.PutDomainFile
-	91,  // 21: suodi.state.v1.Operation.delete_domain_file:type_name -> suodi.state.v1.DeleteDomainFile
-	93,  // 22: suodi.state.v1.Operation.touch_tokens:type_name -> suodi.state.v1.TouchTokens
-	95,  // 23: suodi.state.v1.Operation.note_refused:type_name -> suodi.state.v1.NoteRefused
-	96,  // 24: suodi.state.v1.Operation.keep_audit:type_name -> suodi.state.v1.KeepAudit
-	92,  // 25: suodi.state.v1.Operation.rotate_token:type_name -> suodi.state.v1.RotateToken
-	49,  // 26: suodi.state.v1.Operation.put_authority:type_name -> suodi.state.v1.PutAuthority
-	50,  // 27: suodi.state.v1.Operation.put_join_token:type_name -> suodi.state.v1.PutJoinToken
-	51,  // 28: suodi.state.v1.Operation.redeem_join_token:type_name -> suodi.state.v1.RedeemJoinToken
-	52,  // 29: suodi.state.v1.Operation.delete_join_token:type_name -> suodi.state.v1.DeleteJoinToken
-	53,  // 30: suodi.state.v1.Operation.issue_certificate:type_name -> suodi.state.v1.IssueCertificate
-	54,  // 31: suodi.state.v1.Operation.revoke_identity:type_name -> suodi.state.v1.RevokeIdentity
-	55,  // 32: suodi.state.v1.Operation.put_signer:type_name -> suodi.state.v1.PutSigner
-	97,  // 33: suodi.state.v1.Operation.begin_import:type_name -> suodi.state.v1.BeginImport
-	98,  // 34: suodi.state.v1.Operation.import_links:type_name -> suodi.state.v1.ImportLinks
-	101, // 35: suodi.state.v1.Operation.end_import:type_name -> suodi.state.v1.EndImport
-	102, // 36: suodi.state.v1.Operation.change_ownership:type_name -> suodi.state.v1.ChangeOwnership
-	113, // 37: suodi.state.v1.Operation.put_member:type_name -> suodi.state.v1.PutMember
-	114, // 38: suodi.state.v1.Operation.remove_member:type_name -> suodi.state.v1.RemoveMember
-	115, // 39: suodi.state.v1.Operation.put_cluster:type_name -> suodi.state.v1.PutCluster
-	106, // 40: suodi.state.v1.Operation.lease_visits:type_name -> suodi.state.v1.LeaseVisits
-	107, // 41: suodi.state.v1.Operation.return_visits:type_name -> suodi.state.v1.ReturnVisits
-	123, // 42: suodi.state.v1.Operation.put_blocklist:type_name -> suodi.state.v1.PutBlocklist
-	124, // 43: suodi.state.v1.Operation.put_blocklist_part:type_name -> suodi.state.v1.PutBlocklistPart
-	128, // 44: suodi.state.v1.Operation.delete_blocklist:type_name -> suodi.state.v1.DeleteBlocklist
-	131, // 45: suodi.state.v1.Operation.put_webhook:type_name -> suodi.state.v1.PutWebhook
-	132, // 46: suodi.state.v1.Operation.delete_webhook:type_name -> suodi.state.v1.DeleteWebhook
-	133, // 47: suodi.state.v1.Operation.note_delivery:type_name -> suodi.state.v1.NoteDelivery
-	134, // 48: suodi.state.v1.Operation.note_deliveries:type_name -> suodi.state.v1.NoteDeliveries
-	135, // 49: suodi.state.v1.Operation.redeliver:type_name -> suodi.state.v1.Redeliver
-	136, // 50: suodi.state.v1.Operation.test_webhook:type_name -> suodi.state.v1.TestWebhook
-	142, // 51: suodi.state.v1.Operation.expire_links:type_name -> suodi.state.v1.ExpireLinks
-	36,  // 52: suodi.state.v1.Operation.restore_link:type_name -> suodi.state.v1.RestoreLink
-	37,  // 53: suodi.state.v1.Operation.rename_link:type_name -> suodi.state.v1.RenameLink
-	38,  // 54: suodi.state.v1.Operation.purge_trash:type_name -> suodi.state.v1.PurgeTrash
-	39,  // 55: suodi.state.v1.Operation.keep_trash:type_name -> suodi.state.v1.KeepTrash
-	103, // 56: suodi.state.v1.Operation.note_health:type_name -> suodi.state.v1.NoteHealth
-	125, // 57: suodi.state.v1.Operation.edit_blocklist:type_name -> suodi.state.v1.EditBlocklist
-	116, // 58: suodi.state.v1.Operation.raise_cluster_version:type_name -> suodi.state.v1.RaiseClusterVersion
-	117, // 59: suodi.state.v1.Operation.confirm_time:type_name -> suodi.state.v1.ConfirmTime
-	24,  // 60: suodi.state.v1.Operation.add_clicks:type_name -> suodi.state.v1.AddClicks
-	27,  // 61: suodi.state.v1.Operation.compact_clicks:type_name -> suodi.state.v1.CompactClicks
-	29,  // 62: suodi.state.v1.Operation.expire_clicks:type_name -> suodi.state.v1.ExpireClicks
-	30,  // 63: suodi.state.v1.Operation.put_visitor_keys:type_name -> suodi.state.v1.PutVisitorKeys
-	137, // 64: suodi.state.v1.Operation.remind_live:type_name -> suodi.state.v1.RemindLive
-	141, // 65: suodi.state.v1.Operation.renew_live_secret:type_name -> suodi.state.v1.RenewLiveSecret
-	138, // 66: suodi.state.v1.Operation.put_week_picture:type_name -> suodi.state.v1.PutWeekPicture
-	139, // 67: suodi.state.v1.Operation.put_group_members:type_name -> suodi.state.v1.PutGroupMembers
-	86,  // 68: suodi.state.v1.Operation.put_applicant:type_name -> suodi.state.v1.PutApplicant
-	87,  // 69: suodi.state.v1.Operation.delete_applicant:type_name -> suodi.state.v1.DeleteApplicant
-	13,  // 70: suodi.state.v1.Operation.put_acme:type_name -> suodi.state.v1.PutAcme
-	15,  // 71: suodi.state.v1.Operation.put_acme_account:type_name -> suodi.state.v1.PutAcmeAccount
-	18,  // 72: suodi.state.v1.Operation.put_certificate:type_name -> suodi.state.v1.PutCertificate
-	19,  // 73: suodi.state.v1.Operation.delete_certificate:type_name -> suodi.state.v1.DeleteCertificate
-	20,  // 74: suodi.state.v1.Operation.renew_certificate:type_name -> suodi.state.v1.RenewCertificate
-	21,  // 75: suodi.state.v1.Operation.note_order:type_name -> suodi.state.v1.NoteOrder
-	22,  // 76: suodi.state.v1.Operation.put_challenge:type_name -> suodi.state.v1.PutChallenge
-	23,  // 77: suodi.state.v1.Operation.store_certificate:type_name -> suodi.state.v1.StoreCertificate
-	10,  // 78: suodi.state.v1.Operation.note_edges:type_name -> suodi.state.v1.NoteEdges
-	11,  // 79: suodi.state.v1.Operation.forget_edge:type_name -> suodi.state.v1.ForgetEdge
-	74,  // 80: suodi.state.v1.Operation.put_user:type_name -> suodi.state.v1.PutUser
-	75,  // 81: suodi.state.v1.Operation.remove_user:type_name -> suodi.state.v1.RemoveUser
-	78,  // 82: suodi.state.v1.Operation.put_space:type_name -> suodi.state.v1.PutSpace
-	79,  // 83: suodi.state.v1.Operation.delete_space:type_name -> suodi.state.v1.DeleteSpace
-	80,  // 84: suodi.state.v1.Operation.put_invitation:type_name -> suodi.state.v1.PutInvitation
-	81,  // 85: suodi.state.v1.Operation.delete_invitation:type_name -> suodi.state.v1.DeleteInvitation
-	82,  // 86: suodi.state.v1.Operation.put_session:type_name -> suodi.state.v1.PutSession
-	83,  // 87: suodi.state.v1.Operation.end_sessions:type_name -> suodi.state.v1.EndSessions
-	84,  // 88: suodi.state.v1.Operation.put_provider:type_name -> suodi.state.v1.PutProvider
-	85,  // 89: suodi.state.v1.Operation.delete_provider:type_name -> suodi.state.v1.DeleteProvider
-	89,  // 90: suodi.state.v1.Operation.put_mail:type_name -> suodi.state.v1.PutMail
-	76,  // 91: suodi.state.v1.Operation.put_report:type_name -> suodi.state.v1.PutReport
-	77,  // 92: suodi.state.v1.Operation.delete_report:type_name -> suodi.state.v1.DeleteReport
-	57,  // 93: suodi.state.v1.Operation.delete_filter:type_name -> suodi.state.v1.DeleteFilter
-	63,  // 94: suodi.state.v1.Operation.put_campaign:type_name -> suodi.state.v1.PutCampaign
-	64,  // 95: suodi.state.v1.Operation.delete_campaign:type_name -> suodi.state.v1.DeleteCampaign
-	68,  // 96: suodi.state.v1.Operation.add_sales:type_name -> suodi.state.v1.AddSales
-	65,  // 97: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
-	66,  // 98: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
-	67,  // 99: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
-	203, // 100: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
-	204, // 101: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
-	69,  // 102: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
-	70,  // 103: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
-	71,  // 104: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
-	72,  // 105: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
-	73,  // 106: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
-	140, // 107: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
-	224, // 108: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
-	9,   // 109: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
-	12,  // 110: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	225, // 111: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
-	14,  // 112: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
-	17,  // 113: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	225, // 114: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	225, // 115: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
-	17,  // 116: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	226, // 117: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
-	26,  // 118: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
-	25,  // 119: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	227, // 120: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	227, // 121: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
-	28,  // 122: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	227, // 123: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
-	156, // 124: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
-	156, // 125: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	225, // 126: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	225, // 127: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	225, // 128: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
-	156, // 129: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	225, // 130: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	171, // 131: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	225, // 132: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	228, // 133: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	225, // 134: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	225, // 135: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	225, // 136: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
-	45,  // 137: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
-	46,  // 138: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	225, // 139: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
-	45,  // 140: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
-	46,  // 141: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	225, // 142: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	225, // 143: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	194, // 144: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	196, // 145: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	198, // 146: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	198, // 147: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	195, // 148: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	225, // 149: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	225, // 150: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	178, // 151: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	225, // 152: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	179, // 153: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	201, // 154: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	225, // 155: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	225, // 156: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	207, // 157: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	225, // 158: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	225, // 159: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	219, // 160: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	225, // 161: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	225, // 162: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
-	148, // 163: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	229, // 164: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
-	4,   // 165: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	214, // 166: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	215, // 167: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	225, // 168: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	225, // 169: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	225, // 170: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	217, // 171: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	181, // 172: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	225, // 173: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	225, // 174: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	189, // 175: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	225, // 176: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	225, // 177: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	188, // 178: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	225, // 179: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	225, // 180: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	190, // 181: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	179, // 182: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	185, // 183: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	225, // 184: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	225, // 185: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
-	88,  // 186: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
-	225, // 187: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
-	184, // 188: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
-	187, // 189: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	225, // 190: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	230, // 191: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
-	94,  // 192: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	192, // 193: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
-	0,   // 194: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
-	99,  // 195: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
-	100, // 196: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
-	156, // 197: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	225, // 198: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
-	2,   // 199: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
-	104, // 200: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	225, // 201: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	231, // 202: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	232, // 203: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
-	110, // 204: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
-	111, // 205: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
-	156, // 206: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
-	121, // 207: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
-	122, // 208: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
-	120, // 209: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
-	129, // 210: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	225, // 211: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	225, // 212: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
-	129, // 213: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	225, // 214: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	127, // 215: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
-	126, // 216: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	225, // 217: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	129, // 218: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
-	143, // 219: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	225, // 220: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	225, // 221: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
-	151, // 222: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
-	151, // 223: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
-	148, // 224: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	225, // 225: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	223, // 226: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
-	148, // 227: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
-	146, // 228: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
-	150, // 229: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
-	149, // 230: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
-	145, // 231: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
-	153, // 232: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
-	1,   // 233: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	225, // 234: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
-	156, // 235: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	228, // 236: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	172, // 237: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	197, // 238: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
-	154, // 239: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	233, // 240: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	227, // 241: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
-	2,   // 242: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
-	155, // 243: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	234, // 244: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	164, // 245: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	165, // 246: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	166, // 247: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	168, // 248: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	169, // 249: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	170, // 250: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
-	161, // 251: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
-	159, // 252: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	205, // 253: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
-	160, // 254: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	163, // 255: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	162, // 256: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
-	167, // 257: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	234, // 258: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	173, // 259: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	46,  // 260: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	225, // 261: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 262: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	46,  // 263: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	178, // 264: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	180, // 265: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	182, // 266: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	183, // 267: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	184, // 268: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	182, // 269: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	186, // 270: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	182, // 271: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	182, // 272: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	222, // 273: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
-	6,   // 274: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	225, // 275: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	192, // 276: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	225, // 277: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	225, // 278: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	198, // 279: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	152, // 280: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	202, // 281: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	225, // 282: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	225, // 283: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	206, // 284: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	221, // 285: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
-	223, // 286: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
-	208, // 287: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
-	209, // 288: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
-	210, // 289: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
-	216, // 290: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	223, // 291: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
-	218, // 292: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	221, // 293: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
-	223, // 294: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
-	220, // 295: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
-	222, // 296: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
-	222, // 297: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
-	298, // [298:298] is the sub-list for method output_type
-	298, // [298:298] is the sub-list for method input_type
-	298, // [298:298] is the sub-list for extension type_name
-	298, // [298:298] is the sub-list for extension extendee
-	0,   // [0:298] is the sub-list for field type_name
+	8,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
+	9,   // 1: suodi.state.v1.Command.operations:type_name -> suodi.state.v1.Operation
+	7,   // 2: suodi.state.v1.Command.origin:type_name -> suodi.state.v1.Origin
+	6,   // 3: suodi.state.v1.Command.batch:type_name -> suodi.state.v1.Command
+	34,  // 4: suodi.state.v1.Operation.create_link:type_name -> suodi.state.v1.CreateLink
+	35,  // 5: suodi.state.v1.Operation.update_link:type_name -> suodi.state.v1.UpdateLink
+	36,  // 6: suodi.state.v1.Operation.delete_link:type_name -> suodi.state.v1.DeleteLink
+	41,  // 7: suodi.state.v1.Operation.put_domain:type_name -> suodi.state.v1.PutDomain
+	42,  // 8: suodi.state.v1.Operation.put_platform:type_name -> suodi.state.v1.PutPlatform
+	44,  // 9: suodi.state.v1.Operation.stage_filter:type_name -> suodi.state.v1.StageFilter
+	45,  // 10: suodi.state.v1.Operation.promote_filter:type_name -> suodi.state.v1.PromoteFilter
+	57,  // 11: suodi.state.v1.Operation.rollback_filter:type_name -> suodi.state.v1.RollbackFilter
+	59,  // 12: suodi.state.v1.Operation.put_chain:type_name -> suodi.state.v1.PutChain
+	60,  // 13: suodi.state.v1.Operation.put_token:type_name -> suodi.state.v1.PutToken
+	61,  // 14: suodi.state.v1.Operation.delete_token:type_name -> suodi.state.v1.DeleteToken
+	43,  // 15: suodi.state.v1.Operation.put_chunk:type_name -> suodi.state.v1.PutChunk
+	48,  // 16: suodi.state.v1.Operation.halt_canary:type_name -> suodi.state.v1.HaltCanary
+	49,  // 17: suodi.state.v1.Operation.put_secret:type_name -> suodi.state.v1.PutSecret
+	62,  // 18: suodi.state.v1.Operation.put_template:type_name -> suodi.state.v1.PutTemplate
+	63,  // 19: suodi.state.v1.Operation.delete_template:type_name -> suodi.state.v1.DeleteTemplate
+	97,  // 20: suodi.state.v1.Operation.put_domain_file:type_name -> suodi.state.v1.PutDomainFile
+	98,  // 21: suodi.state.v1.Operation.delete_domain_file:type_name -> suodi.state.v1.DeleteDomainFile
+	100, // 22: suodi.state.v1.Operation.touch_tokens:type_name -> suodi.state.v1.TouchTokens
+	102, // 23: suodi.state.v1.Operation.note_refused:type_name -> suodi.state.v1.NoteRefused
+	103, // 24: suodi.state.v1.Operation.keep_audit:type_name -> suodi.state.v1.KeepAudit
+	99,  // 25: suodi.state.v1.Operation.rotate_token:type_name -> suodi.state.v1.RotateToken
+	50,  // 26: suodi.state.v1.Operation.put_authority:type_name -> suodi.state.v1.PutAuthority
+	51,  // 27: suodi.state.v1.Operation.put_join_token:type_name -> suodi.state.v1.PutJoinToken
+	52,  // 28: suodi.state.v1.Operation.redeem_join_token:type_name -> suodi.state.v1.RedeemJoinToken
+	53,  // 29: suodi.state.v1.Operation.delete_join_token:type_name -> suodi.state.v1.DeleteJoinToken
+	54,  // 30: suodi.state.v1.Operation.issue_certificate:type_name -> suodi.state.v1.IssueCertificate
+	55,  // 31: suodi.state.v1.Operation.revoke_identity:type_name -> suodi.state.v1.RevokeIdentity
+	56,  // 32: suodi.state.v1.Operation.put_signer:type_name -> suodi.state.v1.PutSigner
+	104, // 33: suodi.state.v1.Operation.begin_import:type_name -> suodi.state.v1.BeginImport
+	105, // 34: suodi.state.v1.Operation.import_links:type_name -> suodi.state.v1.ImportLinks
+	108, // 35: suodi.state.v1.Operation.end_import:type_name -> suodi.state.v1.EndImport
+	109, // 36: suodi.state.v1.Operation.change_ownership:type_name -> suodi.state.v1.ChangeOwnership
+	120, // 37: suodi.state.v1.Operation.put_member:type_name -> suodi.state.v1.PutMember
+	121, // 38: suodi.state.v1.Operation.remove_member:type_name -> suodi.state.v1.RemoveMember
+	122, // 39: suodi.state.v1.Operation.put_cluster:type_name -> suodi.state.v1.PutCluster
+	113, // 40: suodi.state.v1.Operation.lease_visits:type_name -> suodi.state.v1.LeaseVisits
+	114, // 41: suodi.state.v1.Operation.return_visits:type_name -> suodi.state.v1.ReturnVisits
+	130, // 42: suodi.state.v1.Operation.put_blocklist:type_name -> suodi.state.v1.PutBlocklist
+	131, // 43: suodi.state.v1.Operation.put_blocklist_part:type_name -> suodi.state.v1.PutBlocklistPart
+	135, // 44: suodi.state.v1.Operation.delete_blocklist:type_name -> suodi.state.v1.DeleteBlocklist
+	138, // 45: suodi.state.v1.Operation.put_webhook:type_name -> suodi.state.v1.PutWebhook
+	139, // 46: suodi.state.v1.Operation.delete_webhook:type_name -> suodi.state.v1.DeleteWebhook
+	140, // 47: suodi.state.v1.Operation.note_delivery:type_name -> suodi.state.v1.NoteDelivery
+	141, // 48: suodi.state.v1.Operation.note_deliveries:type_name -> suodi.state.v1.NoteDeliveries
+	142, // 49: suodi.state.v1.Operation.redeliver:type_name -> suodi.state.v1.Redeliver
+	143, // 50: suodi.state.v1.Operation.test_webhook:type_name -> suodi.state.v1.TestWebhook
+	149, // 51: suodi.state.v1.Operation.expire_links:type_name -> suodi.state.v1.ExpireLinks
+	37,  // 52: suodi.state.v1.Operation.restore_link:type_name -> suodi.state.v1.RestoreLink
+	38,  // 53: suodi.state.v1.Operation.rename_link:type_name -> suodi.state.v1.RenameLink
+	39,  // 54: suodi.state.v1.Operation.purge_trash:type_name -> suodi.state.v1.PurgeTrash
+	40,  // 55: suodi.state.v1.Operation.keep_trash:type_name -> suodi.state.v1.KeepTrash
+	110, // 56: suodi.state.v1.Operation.note_health:type_name -> suodi.state.v1.NoteHealth
+	132, // 57: suodi.state.v1.Operation.edit_blocklist:type_name -> suodi.state.v1.EditBlocklist
+	123, // 58: suodi.state.v1.Operation.raise_cluster_version:type_name -> suodi.state.v1.RaiseClusterVersion
+	124, // 59: suodi.state.v1.Operation.confirm_time:type_name -> suodi.state.v1.ConfirmTime
+	25,  // 60: suodi.state.v1.Operation.add_clicks:type_name -> suodi.state.v1.AddClicks
+	28,  // 61: suodi.state.v1.Operation.compact_clicks:type_name -> suodi.state.v1.CompactClicks
+	30,  // 62: suodi.state.v1.Operation.expire_clicks:type_name -> suodi.state.v1.ExpireClicks
+	31,  // 63: suodi.state.v1.Operation.put_visitor_keys:type_name -> suodi.state.v1.PutVisitorKeys
+	144, // 64: suodi.state.v1.Operation.remind_live:type_name -> suodi.state.v1.RemindLive
+	148, // 65: suodi.state.v1.Operation.renew_live_secret:type_name -> suodi.state.v1.RenewLiveSecret
+	145, // 66: suodi.state.v1.Operation.put_week_picture:type_name -> suodi.state.v1.PutWeekPicture
+	146, // 67: suodi.state.v1.Operation.put_group_members:type_name -> suodi.state.v1.PutGroupMembers
+	93,  // 68: suodi.state.v1.Operation.put_applicant:type_name -> suodi.state.v1.PutApplicant
+	94,  // 69: suodi.state.v1.Operation.delete_applicant:type_name -> suodi.state.v1.DeleteApplicant
+	14,  // 70: suodi.state.v1.Operation.put_acme:type_name -> suodi.state.v1.PutAcme
+	16,  // 71: suodi.state.v1.Operation.put_acme_account:type_name -> suodi.state.v1.PutAcmeAccount
+	19,  // 72: suodi.state.v1.Operation.put_certificate:type_name -> suodi.state.v1.PutCertificate
+	20,  // 73: suodi.state.v1.Operation.delete_certificate:type_name -> suodi.state.v1.DeleteCertificate
+	21,  // 74: suodi.state.v1.Operation.renew_certificate:type_name -> suodi.state.v1.RenewCertificate
+	22,  // 75: suodi.state.v1.Operation.note_order:type_name -> suodi.state.v1.NoteOrder
+	23,  // 76: suodi.state.v1.Operation.put_challenge:type_name -> suodi.state.v1.PutChallenge
+	24,  // 77: suodi.state.v1.Operation.store_certificate:type_name -> suodi.state.v1.StoreCertificate
+	11,  // 78: suodi.state.v1.Operation.note_edges:type_name -> suodi.state.v1.NoteEdges
+	12,  // 79: suodi.state.v1.Operation.forget_edge:type_name -> suodi.state.v1.ForgetEdge
+	81,  // 80: suodi.state.v1.Operation.put_user:type_name -> suodi.state.v1.PutUser
+	82,  // 81: suodi.state.v1.Operation.remove_user:type_name -> suodi.state.v1.RemoveUser
+	85,  // 82: suodi.state.v1.Operation.put_space:type_name -> suodi.state.v1.PutSpace
+	86,  // 83: suodi.state.v1.Operation.delete_space:type_name -> suodi.state.v1.DeleteSpace
+	87,  // 84: suodi.state.v1.Operation.put_invitation:type_name -> suodi.state.v1.PutInvitation
+	88,  // 85: suodi.state.v1.Operation.delete_invitation:type_name -> suodi.state.v1.DeleteInvitation
+	89,  // 86: suodi.state.v1.Operation.put_session:type_name -> suodi.state.v1.PutSession
+	90,  // 87: suodi.state.v1.Operation.end_sessions:type_name -> suodi.state.v1.EndSessions
+	91,  // 88: suodi.state.v1.Operation.put_provider:type_name -> suodi.state.v1.PutProvider
+	92,  // 89: suodi.state.v1.Operation.delete_provider:type_name -> suodi.state.v1.DeleteProvider
+	96,  // 90: suodi.state.v1.Operation.put_mail:type_name -> suodi.state.v1.PutMail
+	83,  // 91: suodi.state.v1.Operation.put_report:type_name -> suodi.state.v1.PutReport
+	84,  // 92: suodi.state.v1.Operation.delete_report:type_name -> suodi.state.v1.DeleteReport
+	58,  // 93: suodi.state.v1.Operation.delete_filter:type_name -> suodi.state.v1.DeleteFilter
+	64,  // 94: suodi.state.v1.Operation.put_campaign:type_name -> suodi.state.v1.PutCampaign
+	65,  // 95: suodi.state.v1.Operation.delete_campaign:type_name -> suodi.state.v1.DeleteCampaign
+	69,  // 96: suodi.state.v1.Operation.add_sales:type_name -> suodi.state.v1.AddSales
+	70,  // 97: suodi.state.v1.Operation.import_orders:type_name -> suodi.state.v1.ImportOrders
+	71,  // 98: suodi.state.v1.Operation.undo_order_import:type_name -> suodi.state.v1.UndoOrderImport
+	72,  // 99: suodi.state.v1.Operation.revert_orders:type_name -> suodi.state.v1.RevertOrders
+	66,  // 100: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
+	67,  // 101: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
+	68,  // 102: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
+	210, // 103: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
+	211, // 104: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
+	76,  // 105: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
+	77,  // 106: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
+	78,  // 107: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
+	79,  // 108: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
+	80,  // 109: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
+	147, // 110: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
+	231, // 111: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
+	10,  // 112: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
+	13,  // 113: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
+	232, // 114: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	15,  // 115: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
+	18,  // 116: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
+	232, // 117: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	232, // 118: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	18,  // 119: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
+	233, // 120: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	27,  // 121: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
+	26,  // 122: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
+	234, // 123: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	234, // 124: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	29,  // 125: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
+	234, // 126: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	163, // 127: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
+	163, // 128: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
+	232, // 129: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	232, // 130: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	232, // 131: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	163, // 132: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
+	232, // 133: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	178, // 134: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	232, // 135: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	235, // 136: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	232, // 137: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	232, // 138: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	232, // 139: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	46,  // 140: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
+	47,  // 141: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
+	232, // 142: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	46,  // 143: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
+	47,  // 144: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
+	232, // 145: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	232, // 146: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	201, // 147: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	203, // 148: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	205, // 149: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	205, // 150: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	202, // 151: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	232, // 152: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	232, // 153: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	185, // 154: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	232, // 155: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	186, // 156: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	208, // 157: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	232, // 158: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	232, // 159: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	214, // 160: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	232, // 161: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	232, // 162: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	226, // 163: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	232, // 164: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	232, // 165: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	155, // 166: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
+	236, // 167: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	73,  // 168: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
+	218, // 169: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
+	4,   // 170: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
+	236, // 171: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
+	224, // 172: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
+	5,   // 173: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
+	221, // 174: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	222, // 175: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	232, // 176: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	232, // 177: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	232, // 178: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	224, // 179: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	188, // 180: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	232, // 181: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	232, // 182: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	196, // 183: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	232, // 184: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	232, // 185: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	195, // 186: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	232, // 187: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	232, // 188: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	197, // 189: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	186, // 190: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	192, // 191: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	232, // 192: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	232, // 193: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	95,  // 194: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
+	232, // 195: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	191, // 196: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	194, // 197: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	232, // 198: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	237, // 199: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	101, // 200: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
+	199, // 201: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	0,   // 202: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
+	106, // 203: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
+	107, // 204: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
+	163, // 205: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
+	232, // 206: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	2,   // 207: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
+	111, // 208: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
+	232, // 209: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	238, // 210: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	239, // 211: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	117, // 212: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
+	118, // 213: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
+	163, // 214: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
+	128, // 215: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
+	129, // 216: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
+	127, // 217: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
+	136, // 218: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	232, // 219: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	232, // 220: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	136, // 221: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	232, // 222: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	134, // 223: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
+	133, // 224: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
+	232, // 225: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	136, // 226: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
+	150, // 227: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
+	232, // 228: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	232, // 229: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	158, // 230: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
+	158, // 231: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
+	155, // 232: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
+	232, // 233: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	230, // 234: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
+	155, // 235: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
+	153, // 236: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
+	157, // 237: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
+	156, // 238: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
+	152, // 239: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
+	160, // 240: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
+	1,   // 241: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
+	232, // 242: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	163, // 243: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
+	235, // 244: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	179, // 245: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	204, // 246: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	161, // 247: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
+	240, // 248: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	234, // 249: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	73,  // 250: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
+	2,   // 251: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
+	162, // 252: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
+	241, // 253: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	171, // 254: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	172, // 255: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	173, // 256: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	175, // 257: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	176, // 258: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	177, // 259: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	168, // 260: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
+	166, // 261: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
+	212, // 262: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	167, // 263: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
+	170, // 264: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	169, // 265: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
+	174, // 266: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	241, // 267: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	180, // 268: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	47,  // 269: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	232, // 270: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 271: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	47,  // 272: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	185, // 273: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	187, // 274: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	189, // 275: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	190, // 276: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	191, // 277: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	189, // 278: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	193, // 279: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	189, // 280: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	189, // 281: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	229, // 282: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	7,   // 283: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	232, // 284: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	199, // 285: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	232, // 286: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	232, // 287: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	205, // 288: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	159, // 289: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	209, // 290: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	232, // 291: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	232, // 292: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	213, // 293: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	228, // 294: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	230, // 295: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	215, // 296: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
+	216, // 297: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
+	217, // 298: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
+	223, // 299: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	230, // 300: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	225, // 301: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	228, // 302: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	230, // 303: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	227, // 304: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	229, // 305: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	229, // 306: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	307, // [307:307] is the sub-list for method output_type
+	307, // [307:307] is the sub-list for method input_type
+	307, // [307:307] is the sub-list for extension type_name
+	307, // [307:307] is the sub-list for extension extendee
+	0,   // [0:307] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -20789,6 +21420,9 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_PutCampaign)(nil),
 		(*Operation_DeleteCampaign)(nil),
 		(*Operation_AddSales)(nil),
+		(*Operation_ImportOrders)(nil),
+		(*Operation_UndoOrderImport)(nil),
+		(*Operation_RevertOrders)(nil),
 		(*Operation_PutShare)(nil),
 		(*Operation_DeleteShare)(nil),
 		(*Operation_Announce)(nil),
@@ -20802,7 +21436,7 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_PostToGroup)(nil),
 		(*Operation_Adopt)(nil),
 	}
-	file_state_statepb_state_proto_msgTypes[175].OneofWrappers = []any{
+	file_state_statepb_state_proto_msgTypes[181].OneofWrappers = []any{
 		(*Session_Token)(nil),
 		(*Session_User)(nil),
 	}
@@ -20811,8 +21445,8 @@ func file_state_statepb_state_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
-			NumEnums:      5,
-			NumMessages:   220,
+			NumEnums:      6,
+			NumMessages:   226,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

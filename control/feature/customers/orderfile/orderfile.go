@@ -1,149 +1,214 @@
-// Package orderfile reads CSV files of orders, whose first line names the fields of sales.Report in lower case. It must
-// know neither HTTP nor the state: package orders checks what it has read.
 package orderfile
 
 import (
+	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
+	"fmt"
 	"io"
-	"iter"
 	"strings"
 	"time"
 
-	"suodi/control/protocol/link"
+	"suodi/control/feature/transfer/exchange"
+	"suodi/control/lib/datetime"
 	"suodi/control/protocol/sales"
 )
 
-// The columns that have amounts.
-const (
-	valueColumn    = "value"
-	refundedColumn = "refunded"
-)
+// MaxRows is how many rows a table may have.
+const MaxRows = 500_000
 
-// File is a file of orders.
-type File struct {
-	table   *table
-	amounts *sales.Amounts
+// FileError refuses a whole file, not only one of its rows. Its text is for users.
+type FileError struct{ error }
+
+func refuseFile(err error) error { return &FileError{err} }
+
+// Options say what a table leaves open, and correct what was recognised.
+type Options struct {
+	// Columns replace what was recognised for some fields.
+	Columns []Choice
+	// States say what states mean, by their text.
+	States map[string]State
+	// Currency is that of amounts for which the table names none; empty: unknown.
+	Currency string
+	// Decimal is the decimal mark, '.' or ','; 0: as the amounts show.
+	Decimal byte
+	// Dates is the order of day and month; 0: as the dates show.
+	Dates datetime.Order
+	// Day is the date of orders without one; zero: none.
+	Day time.Time
+	// Amounts says what the amount in a row is for; empty: as the table shows.
+	Amounts Extent
+	// Zone returns the time zone of times without one, given a row's domain, which may be empty; nil: UTC.
+	Zone func(domain string) *time.Location
+	// Now is when an order was placed at the latest, if only its day is known.
+	Now time.Time
 }
 
-// Row is a row of a file.
-type Row struct {
-	// Line is where it is in the file, from 1.
+// Table is what a file says.
+type Table struct {
+	Columns []Column
+	Orders  []Order
+	Skipped []Skip
+	// Amounts says what the amount in a row was taken for.
+	Amounts Extent
+	// AmountExample shows by one of the amounts how they were read.
+	AmountExample string
+	// Joined is how many rows continue an order that an earlier row began.
+	Joined int
+	// OtherSheets is how many sheets of a workbook were not read.
+	OtherSheets int
+}
+
+// Order is what all the rows of an order say.
+type Order struct {
+	// Line is where its first row is in the file, from 1.
 	Line   int
+	Rows   int
 	Report sales.Report
-	// Err says why the row cannot be read. The other rows can be used all the same.
+	// Partner is what the table calls the partner who brought it.
+	Partner string
+	// Cancelled says that it does not count, and that it no longer does if it was reported earlier.
+	Cancelled bool
+	// Anonymous says that its customer's cell is no id, such as a phone number that was not hashed.
+	Anonymous bool
+}
+
+// Reason says why something in a table does not count. The API shows reasons as they are.
+type Reason string
+
+// The reasons. Those up to Refunded are no mistakes.
+const (
+	TotalRow Reason = "total"     // The row adds up others.
+	Heading  Reason = "heading"   // The row repeats the header.
+	Unpaid   Reason = "unpaid"    // The order has not been paid.
+	Closed   Reason = "cancelled" // The order was cancelled.
+	Refunded Reason = "refunded"  // All of its money went back, or only a refund is in the table.
+
+	UnknownState    Reason = "unknown_state"
+	UnclearRefund   Reason = "unclear_refund" // A part was refunded, and the table does not say how much.
+	NoNumber        Reason = "no_number"
+	NoDate          Reason = "no_date"
+	BadDate         Reason = "bad_date"
+	AmbiguousDate   Reason = "ambiguous_date"
+	BadAmount       Reason = "bad_amount"
+	AmbiguousAmount Reason = "ambiguous_amount"
+	BadCurrency     Reason = "bad_currency"
+	Contradiction   Reason = "contradiction" // The rows of an order disagree.
+	Invalid         Reason = "invalid"       // Anything else.
+)
+
+// Skip is a row, or an order with all its rows, that is left out.
+type Skip struct {
+	Line   int
+	Reason Reason
+	// State is the text that UnknownState is about.
+	State string
+	// Err says what is wrong; nil: it is no mistake.
 	Err error
 }
 
-// Open looks through a file in UTF-8 to learn how its amounts are written. So it refuses a file that exceeds a limit,
-// with a FileError, before any of its orders is stored.
-func Open(ctx context.Context, text []byte) (*File, error) {
-	amounts, err := learnAmounts(ctx, text)
-	if err != nil {
-		return nil, err
-	}
-	table, err := openTable(text)
-	if err != nil {
-		return nil, err
-	}
-	return &File{table: table, amounts: amounts}, nil
+// row is a row below the header, with the cells of the columns that have a field.
+type row struct {
+	line  int
+	cells []string
+	// labelled says that a cell other than the number or the item calls the row a total.
+	labelled bool
+	err      error
 }
 
-func learnAmounts(ctx context.Context, text []byte) (*sales.Amounts, error) {
-	table, err := openTable(text)
+// reader holds what has been decided about a table.
+type reader struct {
+	options Options
+	layout  *layout
+	table   *Table
+
+	values, refunds *amountColumn
+	dates           *dateColumn
+	currencies      *currencyColumn
+	// own is layout.isOwn.
+	own bool
+	// hasStates says that some rows have a state, so that one without is unknown.
+	hasStates bool
+	// refundsPerOrder says that a row's refund is that of its whole order.
+	refundsPerOrder bool
+
+	states        map[stateCell]State // what the texts seen so far mean
+	exampleLength int                 // of the amount in Table.AmountExample
+}
+
+// Read reads a file of text or a workbook. If it cannot be used at all, the error is a FileError.
+func Read(ctx context.Context, file []byte, options Options) (table *Table, err error) {
+	cells, err := exchange.OpenCells(file, rateHeader)
+	if err != nil {
+		return nil, refuseFile(err)
+	}
+	defer func() { err = errors.Join(err, cells.Close()) }()
+	layout, err := layoutOf(cells.Header.Cells, options.Columns)
+	if err != nil {
+		return nil, refuseFile(err)
+	}
+	r := &reader{options: options, layout: layout, own: layout.isOwn(), states: map[stateCell]State{}}
+	r.table = &Table{Columns: layout.columns, OtherSheets: cells.OtherSheets}
+	rows, err := r.readRows(ctx, cells)
 	if err != nil {
 		return nil, err
 	}
-	// Spreadsheets separate cells by semicolons where the comma separates decimals.
-	amounts := &sales.Amounts{Comma: table.rows.Comma == ';'}
-	for ctx.Err() == nil {
-		cells, err := table.read()
-		if errors.Is(err, io.EOF) {
-			return amounts, nil
-		}
-		if isFileError(err) {
+	r.learnColumns(rows, cells)
+	groups := r.group(rows)
+	r.table.Amounts = r.extentOf(groups)
+	r.refundsPerOrder = cmp.Or(r.namedExtent(RefundedField), r.table.Amounts) == PerOrder
+	for _, group := range groups {
+		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		for i, cell := range table.named(cells) {
-			if table.columns[i] == valueColumn || table.columns[i] == refundedColumn {
-				amounts.Note(cell)
-			}
+		r.addOrder(group)
+	}
+	return r.table, nil
+}
+
+// readRows returns the rows below the header, without totals that say what they are and repeated headers.
+func (r *reader) readRows(ctx context.Context, cells *exchange.Cells) (rows []*row, err error) {
+	for count := 0; ctx.Err() == nil; count++ {
+		next, err := cells.Next()
+		switch {
+		case errors.Is(err, io.EOF):
+			return rows, nil
+		case err != nil:
+			return nil, refuseFile(err)
+		case count == MaxRows:
+			return nil, refuseFile(fmt.Errorf("the table has more than %d rows; export a shorter period", MaxRows))
+		}
+		row := r.layout.rowOf(next)
+		switch {
+		case r.isLabelledTotal(row):
+			r.skip(Skip{Line: row.line, Reason: TotalRow})
+		case r.layout.repeatsHeader(row):
+			r.skip(Skip{Line: row.line, Reason: Heading})
+		default:
+			rows = append(rows, row)
 		}
 	}
 	return nil, ctx.Err()
 }
 
-// AmountExample shows by one of the file's amounts how they are read.
-func (f *File) AmountExample() string { return f.amounts.Example() }
-
-// Rows reads the rows, once. An order of which only the day is known was placed now at the latest.
-func (f *File) Rows(now time.Time) iter.Seq[Row] {
-	return func(yield func(Row) bool) {
-		for {
-			cells, err := f.table.read()
-			if errors.Is(err, io.EOF) {
-				return
-			}
-			row := Row{Err: err}
-			var syntax *csv.ParseError
-			if errors.As(err, &syntax) {
-				row.Line = syntax.Line
-			} else if err == nil {
-				row.Line, _ = f.table.rows.FieldPos(0)
-				row.Report, row.Err = f.report(cells, now)
-			}
-			if !yield(row) {
-				return
-			}
-		}
-	}
+// learnColumns decides what only a whole column shows.
+func (r *reader) learnColumns(rows []*row, cells *exchange.Cells) {
+	r.values = newAmountColumn(r.layout.texts(rows, ValueField), cells.Separator, r.options.Decimal)
+	r.refunds = newAmountColumn(r.layout.texts(rows, RefundedField), cells.Separator, r.options.Decimal)
+	r.values.learnFrom(r.refunds)
+	r.refunds.learnFrom(r.values)
+	r.dates = newDateColumn(r.layout.texts(rows, DateField), r.layout.name(DateField), cells.DayZero, r.options)
+	r.currencies = newCurrencyColumn(r.layout.name(ValueField), r.values.signs, r.options.Currency)
+	r.hasStates = len(r.layout.texts(rows, StateField)) > 0
 }
 
-// report returns the order in a row.
-func (f *File) report(cells []string, now time.Time) (sales.Report, error) {
-	var report sales.Report
-	for i, cell := range f.table.named(cells) {
-		if cell == "" {
-			continue
-		}
-		column := f.table.columns[i]
-		if err := f.setField(&report, column, strings.TrimSpace(cell), now); err != nil {
-			return report, link.Refuse(column, cell, "cannot be read",
-				"write amounts like 29.90 and times like 2026-12-01 or 2026-12-01T08:00:00Z")
-		}
-	}
-	if report.Order == "" {
-		return report, link.Refuse("order", "", "is missing", "give each row its order number, so that it counts once")
-	}
-	return report, nil
-}
+func (r *reader) skip(skip Skip) { r.table.Skipped = append(r.table.Skipped, skip) }
 
-// setField sets the field that a column names. It ignores other columns.
-func (f *File) setField(report *sales.Report, column, text string, now time.Time) (err error) {
-	switch column {
-	case "click":
-		report.Click = text
-	case "customer":
-		report.Customer = text
-	case "name":
-		report.Name = text
-	case "currency":
-		report.Currency = text
-	case "order":
-		report.Order = text
-	case "domain":
-		report.Domain = text
-	case valueColumn:
-		report.Value, err = f.amounts.Read(text)
-	case refundedColumn:
-		report.Refunded, err = f.amounts.Read(text)
-	case "at":
-		report.At, err = time.Parse(time.RFC3339, text)
-		if err != nil {
-			report.At, err = time.Parse(time.DateOnly, text)
-			report.Latest = now
-		}
+// plainCell returns a cell without what shops put around it so that spreadsheets keep it as text: ="0012" or '0012.
+func plainCell(text string) string {
+	text = strings.TrimSpace(text)
+	if strings.HasPrefix(text, `="`) && len(text) > 2 && strings.HasSuffix(text, `"`) {
+		return strings.TrimSpace(text[2 : len(text)-1])
 	}
-	return err
+	return text
 }

@@ -1,5 +1,5 @@
 // Package orders checks the orders that shops report: their time, their domain, and whether they are the sender's to
-// report. It must know neither HTTP nor files.
+// report. It plans, carries out and undoes imports of the tables that package orderfile reads. It must not know HTTP.
 package orders
 
 import (
@@ -35,6 +35,8 @@ type Checker struct {
 	grant    auth.Grant
 	view     *catalog.View
 	clickKey []byte
+	zones    func(link.Domain) *time.Location
+	version  uint32 // of the cluster
 }
 
 // OpenChecker returns a checker for a sender with a grant.
@@ -49,16 +51,24 @@ func OpenChecker(ctx context.Context, from State, views *catalog.Cache, grant au
 		if err != nil {
 			return err
 		}
+		checker.version, err = state.ClusterVersion(r)
+		if err != nil {
+			return err
+		}
 		checker.view, err = views.Read(r)
 		return err
 	})
-	return checker, err
+	if err != nil {
+		return nil, err
+	}
+	checker.zones = checker.view.TimeZones()
+	return checker, nil
 }
 
 // Check returns a reported order as it is stored, confirmed by the shop. An order without a time was placed now.
 func (c *Checker) Check(ctx context.Context, report sales.Report, now time.Time) (*feedpb.Sale, error) {
 	report.Confirmed = true
-	report.Zone = c.view.TimeZones()
+	report.Zone = c.zones
 	if report.At.IsZero() {
 		report.At = now
 	}

@@ -4,13 +4,12 @@ import (
 	"slices"
 	"time"
 
+	"suodi/control/protocol/sales"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )
 
 const (
-	// cent is how many thousandths commissions are rounded to.
-	cent = 10
 	// wholeShare is a share of 100 %: shares are in basis points.
 	wholeShare = 10_000
 	day        = 24 * time.Hour
@@ -29,11 +28,12 @@ const (
 	reasonOwn     = "own"     // The partner placed it.
 )
 
-// commissionFor returns the partner's share of a value, rounded to the nearest cent.
-func commissionFor(value int64, terms *statepb.PartnerTerms) int64 {
-	const divisor = wholeShare * cent
-	cents := (value*int64(terms.GetShare()) + divisor/2) / divisor
-	return cents * cent
+// commissionFor returns the partner's share of a value, rounded to the smallest unit of its currency.
+func commissionFor(value int64, currency string, terms *statepb.PartnerTerms) int64 {
+	unit := sales.SmallestUnit(currency)
+	divisor := wholeShare * unit
+	units := (value*int64(terms.GetShare()) + divisor/2) / divisor
+	return units * unit
 }
 
 // Calculator turns a partner's orders into the lines of a statement.
@@ -91,7 +91,7 @@ func (c *Calculator) orderLine(order Order, terms *statepb.PartnerTerms, now tim
 		Order:    order,
 		PaidAt:   order.GetPaidAt(),
 	}
-	amount := commissionFor(order.GetValue(), terms)
+	amount := commissionFor(order.GetValue(), order.GetCurrency(), terms)
 	oddity := c.oddity(order)
 	holdEnds := line.At.Add(time.Duration(terms.GetHold()) * day)
 	switch {
@@ -122,7 +122,7 @@ func (c *Calculator) oddity(order Order) string {
 		return reasonClaimed
 	case known && order.GetValue() > largeFactor*usual:
 		return reasonLarge
-	case order.GetAt()-order.GetClicked() < minSecondsToOrder:
+	case !order.GetNamed() && order.GetAt()-order.GetClicked() < minSecondsToOrder:
 		return reasonQuick
 	case slices.Contains(c.CustomerNumbers, order.GetBuyer()):
 		return reasonOwn
@@ -134,10 +134,11 @@ func (c *Calculator) oddity(order Order) string {
 // is payable if the order has been paid.
 func appendRefunds(lines []Line, orderLine Line, terms *statepb.PartnerTerms) []Line {
 	order := orderLine.Order
-	refunded := int64(0)
+	reported, refunded := int64(0), int64(0)
 	for _, refund := range order.GetRefunds() {
 		before := refunded
-		refunded = min(before+refund.GetValue(), order.GetValue())
+		reported += refund.GetValue()
+		refunded = min(reported, order.GetValue())
 
 		line := orderLine
 		line.Refund = true
@@ -145,12 +146,12 @@ func appendRefunds(lines []Line, orderLine Line, terms *statepb.PartnerTerms) []
 		line.At = time.Unix(refund.GetAt(), 0).UTC()
 		line.PaidAt = refund.GetPaidAt()
 		// As differences of rounded amounts, the refunds of all parts take back exactly the whole commission.
-		amount := commissionFor(before, terms) - commissionFor(refunded, terms)
+		amount := commissionFor(before, line.Currency, terms) - commissionFor(refunded, line.Currency, terms)
 		switch {
 		case refund.GetPaidAt() != 0:
 			line.State = Paid
 			amount = refund.GetPaid()
-		case refunded <= before || orderLine.State == Rejected:
+		case refunded == before || orderLine.State == Rejected:
 			continue
 		case orderLine.State == Paid:
 			line.State = Payable

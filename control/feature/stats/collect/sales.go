@@ -21,6 +21,7 @@ func (c Config) addSales(ctx context.Context, encoded [][]byte) (int, error) {
 	for _, one := range encoded {
 		if sale := (&feedpb.Sale{}); proto.Unmarshal(one, sale) == nil && len(sale.GetId()) > 0 {
 			sale.Confirmed = false // only the API confirms them
+			sale.Named, sale.Cancels = false, false
 			add.Sales = append(add.Sales, sale)
 		}
 	}

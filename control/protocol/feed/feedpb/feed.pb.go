@@ -3538,24 +3538,27 @@ func (x *ClickBatch) GetSales() [][]byte {
 // Sale is an order or another conversion, in the form that is also stored.
 type Sale struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`                 // 10 bytes, by which it counts once: a hash of the order's number, or random
-	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`                // Unix seconds
-	Day           uint32                 `protobuf:"varint,580,opt,name=day,proto3" json:"day,omitempty"`            // in the domain's time zone, as package clicks counts them
-	Domain        string                 `protobuf:"bytes,3,opt,name=domain,proto3" json:"domain,omitempty"`         // of its click, or that it was reported for
-	Click         []byte                 `protobuf:"bytes,4,opt,name=click,proto3" json:"click,omitempty"`           // clicks.Origin; empty: unknown
-	Customer      []byte                 `protobuf:"bytes,5,opt,name=customer,proto3" json:"customer,omitempty"`     // the operator's id, which the state replaces with buyer; empty: unknown
-	Name          string                 `protobuf:"bytes,6,opt,name=name,proto3" json:"name,omitempty"`             // what the customer did
-	Value         int64                  `protobuf:"varint,7,opt,name=value,proto3" json:"value,omitempty"`          // thousandths of the currency
-	Currency      string                 `protobuf:"bytes,8,opt,name=currency,proto3" json:"currency,omitempty"`     // ISO 4217; empty: unknown
-	Refunded      int64                  `protobuf:"varint,9,opt,name=refunded,proto3" json:"refunded,omitempty"`    // part of the value
-	Confirmed     bool                   `protobuf:"varint,10,opt,name=confirmed,proto3" json:"confirmed,omitempty"` // reported by the shop itself, not by a browser
-	Buyer         uint32                 `protobuf:"varint,530,opt,name=buyer,proto3" json:"buyer,omitempty"`        // number of the customer; 0: unknown
-	Partner       string                 `protobuf:"bytes,532,opt,name=partner,proto3" json:"partner,omitempty"`     // whose link brought it; empty: nobody's
-	Ending        string                 `protobuf:"bytes,533,opt,name=ending,proto3" json:"ending,omitempty"`       // last characters of its number, for partners
-	Told          int64                  `protobuf:"varint,720,opt,name=told,proto3" json:"told,omitempty"`          // Unix seconds when a browser, and not the shop, said which click it came from; 0: the shop did
-	Guessed       bool                   `protobuf:"varint,721,opt,name=guessed,proto3" json:"guessed,omitempty"`    // its click is that of the customer's last order
-	Dated         bool                   `protobuf:"varint,722,opt,name=dated,proto3" json:"dated,omitempty"`        // only its day is known
-	Visitor       uint32                 `protobuf:"varint,531,opt,name=visitor,proto3" json:"visitor,omitempty"`    // not a sale, but a visit of the customer with this number, by a link of their own
+	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`                                 // 10 bytes, by which it counts once: a hash of the order's number, or random
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`                                // Unix seconds
+	Day           uint32                 `protobuf:"varint,580,opt,name=day,proto3" json:"day,omitempty"`                            // in the domain's time zone, as package clicks counts them
+	Domain        string                 `protobuf:"bytes,3,opt,name=domain,proto3" json:"domain,omitempty"`                         // of its click, or that it was reported for
+	Click         []byte                 `protobuf:"bytes,4,opt,name=click,proto3" json:"click,omitempty"`                           // clicks.Origin; empty: unknown
+	Customer      []byte                 `protobuf:"bytes,5,opt,name=customer,proto3" json:"customer,omitempty"`                     // the operator's id, which the state replaces with buyer; empty: unknown
+	Name          string                 `protobuf:"bytes,6,opt,name=name,proto3" json:"name,omitempty"`                             // what the customer did
+	Value         int64                  `protobuf:"varint,7,opt,name=value,proto3" json:"value,omitempty"`                          // thousandths of the currency
+	Currency      string                 `protobuf:"bytes,8,opt,name=currency,proto3" json:"currency,omitempty"`                     // ISO 4217; empty: unknown
+	Refunded      int64                  `protobuf:"varint,9,opt,name=refunded,proto3" json:"refunded,omitempty"`                    // part of the value
+	Confirmed     bool                   `protobuf:"varint,10,opt,name=confirmed,proto3" json:"confirmed,omitempty"`                 // reported by the shop itself, not by a browser
+	Buyer         uint32                 `protobuf:"varint,530,opt,name=buyer,proto3" json:"buyer,omitempty"`                        // number of the customer; 0: unknown
+	Partner       string                 `protobuf:"bytes,532,opt,name=partner,proto3" json:"partner,omitempty"`                     // whose link brought it; empty: nobody's
+	Ending        string                 `protobuf:"bytes,533,opt,name=ending,proto3" json:"ending,omitempty"`                       // last characters of its number, for partners
+	Told          int64                  `protobuf:"varint,720,opt,name=told,proto3" json:"told,omitempty"`                          // Unix seconds when a browser, and not the shop, said which click it came from; 0: the shop did
+	Guessed       bool                   `protobuf:"varint,721,opt,name=guessed,proto3" json:"guessed,omitempty"`                    // its click is that of the customer's last order
+	Dated         bool                   `protobuf:"varint,722,opt,name=dated,proto3" json:"dated,omitempty"`                        // only its day is known
+	Visitor       uint32                 `protobuf:"varint,531,opt,name=visitor,proto3" json:"visitor,omitempty"`                    // not a sale, but a visit of the customer with this number, by a link of their own
+	Named         bool                   `protobuf:"varint,1200,opt,name=named,proto3" json:"named,omitempty"`                       // the shop named its partner, whatever its click is
+	Cancels       bool                   `protobuf:"varint,1201,opt,name=cancels,proto3" json:"cancels,omitempty"`                   // not a sale: the stored one with its id, if there is one, was paid back in full
+	ImportId      uint64                 `protobuf:"varint,1202,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"` // of the import that reported it last; 0: the shop has reported it in another way since
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3712,6 +3715,27 @@ func (x *Sale) GetDated() bool {
 func (x *Sale) GetVisitor() uint32 {
 	if x != nil {
 		return x.Visitor
+	}
+	return 0
+}
+
+func (x *Sale) GetNamed() bool {
+	if x != nil {
+		return x.Named
+	}
+	return false
+}
+
+func (x *Sale) GetCancels() bool {
+	if x != nil {
+		return x.Cancels
+	}
+	return false
+}
+
+func (x *Sale) GetImportId() uint64 {
+	if x != nil {
+		return x.ImportId
 	}
 	return 0
 }
@@ -5064,7 +5088,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04last\x18\x05 \x01(\bR\x04last\x12\x10\n" +
 	"\x03gap\x18\x06 \x01(\bR\x03gap\x12\x12\n" +
 	"\x04sums\x18\a \x03(\fR\x04sums\x12\x15\n" +
-	"\x05sales\x18\xae\x03 \x03(\fR\x05sales\"\xb0\x03\n" +
+	"\x05sales\x18\xae\x03 \x03(\fR\x05sales\"\x80\x04\n" +
 	"\x04Sale\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x11\n" +
@@ -5084,7 +5108,10 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04told\x18\xd0\x05 \x01(\x03R\x04told\x12\x19\n" +
 	"\aguessed\x18\xd1\x05 \x01(\bR\aguessed\x12\x15\n" +
 	"\x05dated\x18\xd2\x05 \x01(\bR\x05dated\x12\x19\n" +
-	"\avisitor\x18\x93\x04 \x01(\rR\avisitor\"I\n" +
+	"\avisitor\x18\x93\x04 \x01(\rR\avisitor\x12\x15\n" +
+	"\x05named\x18\xb0\t \x01(\bR\x05named\x12\x19\n" +
+	"\acancels\x18\xb1\t \x01(\bR\acancels\x12\x1c\n" +
+	"\timport_id\x18\xb2\t \x01(\x04R\bimportId\"I\n" +
 	"\rClickPosition\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x14\n" +

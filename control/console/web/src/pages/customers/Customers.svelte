@@ -15,6 +15,7 @@
 	import Segments from '../../parts/Segments.svelte';
 	import Tabs from '../../parts/Tabs.svelte';
 	import { number } from '../../text/format';
+	import { copiedIn } from './greetings.svelte';
 	import { called } from './ids';
 	import { recallInvitation } from './invitation';
 	import { all } from './list';
@@ -97,6 +98,11 @@
 		dialog = 'links';
 	}
 
+	/** The tiers to which somebody has begun to write on this device. Only a dialog changes them. */
+	const unfinished = $derived(
+		(dialog ? [] : (tiers?.tiers ?? [])).filter(({ tier }) => copiedIn(domain, tier) !== undefined),
+	);
+
 	function closeAndRefresh(): void {
 		dialog = undefined;
 		droppedFile = undefined;
@@ -137,6 +143,11 @@
 {:else if !tiers.customers}
 	<Empty title={w().none}>{w().noneText}</Empty>
 {:else}
+	{#each unfinished as { tier } (tier)}
+		<Note title={w().unfinished(w().names[tier] ?? '', copiedIn(domain, tier) ?? 0)}>
+			<Button onclick={() => openLinks({ tier, invites: tier === 'key' })}>{w().resume}</Button>
+		</Note>
+	{/each}
 	<Recognition {tiers} />
 	<div class="names"><Names {domain} of={sampleIDs} /></div>
 	<TitledList title={w().tiers} remark={w().of(tiers.currency)}>

@@ -1,124 +1,150 @@
 <script lang="ts">
+	// Imports a shop's table of orders, after showing what that does.
 	import { untrack } from 'svelte';
+	import { api } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
+	import { settle } from '../../api/settle';
+	import { keep, recall } from '../../app/draft';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
+	import Choice from '../../parts/Choice.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
-	import Field from '../../parts/Field.svelte';
-	import Loading from '../../parts/Loading.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
-	import { escapeControls, sentences } from '../../text/format';
 	import { language } from '../../text/language.svelte';
-	import Choice from '../../parts/Choice.svelte';
-	import { usual } from './ids';
-	import { columns, guess, send, type Chosen, type Column, type Sent } from './orders';
-	import Reading from './Reading.svelte';
-	import { readTable } from './table';
+	import ImportAnswers from './ImportAnswers.svelte';
+	import ImportColumns from './ImportColumns.svelte';
+	import ImportList from './ImportList.svelte';
+	import ImportSummary from './ImportSummary.svelte';
+	import { importWords as w } from './importWords';
+	import type { Plan } from './orders';
+	import { Preview } from './preview.svelte';
+	import { readSheets, type Sheet } from './table';
 	import TableFile from './TableFile.svelte';
-	import { customersWords as w } from './words';
+	import { customersWords } from './words';
 
-	/** Imports a shop's table of orders. */
-	let { domain, file, done }: { domain: string; file?: File | undefined; done: () => void } = $props();
+	interface Props {
+		domain: string;
+		file?: File | undefined;
+		done: () => void;
+	}
+	let { domain, file, done }: Props = $props();
 
-	const chinese = language.code === 'zh';
-	let table: string[][] = $state.raw([]);
-	let chosen: Chosen = $state({});
-	let reading = $state(usual());
-	let currency = $state(chinese ? 'CNY' : 'EUR');
+	/** Where the currency of the last import is kept, which is proposed for the next. */
+	const currencyKey = 'order-currency';
+
+	let name = '';
+	let sheets: Sheet[] = $state.raw([]);
+	let preview: Preview | undefined = $state.raw();
+	let result: Plan | undefined = $state.raw();
 	let problem = $state('');
-	let busy = $state(false);
-	let sent = $state('');
-	let result: Sent | undefined = $state.raw();
-	const column = (of: Column) => table.slice(1).map((row) => row[chosen[of] ?? -1] ?? '');
-	/** Chinese shops have no column for it unless they sell abroad. */
-	const lacksCurrency = $derived(
-		column('currency').some((cell) => !cell) &&
-			(!chinese ||
-				chosen.currency !== undefined ||
-				column('value').some((cell) => /[^\d.,\s¥￥元+-]/.test(cell))),
-	);
-	const ready = $derived(chosen.order !== undefined && chosen.customer !== undefined);
+	/** What is being done, while that takes time. */
+	let progress = $state('');
+
+	const plan = $derived(preview?.plan);
+	/** What must be answered first, because importing would otherwise invent it or leave it out for good. */
+	const lacks = $derived.by(() => {
+		if (plan?.undated) {
+			return w().needsDay;
+		}
+		if (plan?.sums?.some((sum) => !sum.currency)) {
+			return w().needsCurrency;
+		}
+		return plan?.unknown_states?.length ? w().needsStates : '';
+	});
 
 	catalog.load();
+	untrack(() => file && void read(file));
 
-	async function read(file: File | undefined) {
-		busy = true;
-		const rows = file && (await readTable(file).catch(() => undefined));
-		busy = false;
-		table = rows ?? [];
-		chosen = guess(table[0] ?? []);
-		problem = !rows ? w().old : table.length < 2 ? w().empty : '';
+	$effect(() => {
+		const current = preview;
+		if (!current?.question) {
+			return;
+		}
+		const whileTyping = untrack(() => current.header) ? 300 : 0;
+		const timer = setTimeout(() => current.refresh(), whileTyping);
+		return () => clearTimeout(timer);
+	});
+
+	function show(sheet: Sheet | undefined): void {
+		const { currency } = recall(currencyKey, { currency: language.code === 'zh' ? 'CNY' : 'EUR' });
+		preview = sheet && new Preview(sheet, name, domain, currency);
 	}
-	if (untrack(() => file)) {
-		void read(untrack(() => file));
+
+	async function read(chosen: File | undefined): Promise<void> {
+		if (!chosen) {
+			return;
+		}
+		[name, preview, problem, progress] = [chosen.name, undefined, '', w().reading];
+		const found = await readSheets(chosen).catch(() => undefined);
+		sheets = found ?? [];
+		progress = '';
+		if (!sheets.length) {
+			problem = found ? w().noHeader : customersWords().old;
+		}
+		// Beside the orders, a workbook may have a short summary.
+		show([...sheets].sort((a, b) => b.rows.length - a.rows.length)[0]);
 	}
-	const start = () =>
-		send(
-			table.slice(1),
-			chosen,
-			{ domain, reading, currency: currency.trim().toUpperCase() },
-			(n, of) => (sent = w().sending(n, of)),
-		).then(
-			(all) => (result = all),
-			(error: unknown) => (problem = errorMessage(error)),
-		);
+
+	async function showProgress(): Promise<void> {
+		const { data } = await settle(api.GET('/v1/conversions/imports', { params: { query: { limit: 1 } } }));
+		const [newest] = data?.imports ?? [];
+		if (progress && newest?.status === 'incomplete') {
+			progress = w().storing(newest.stored, newest.reports);
+		}
+	}
+
+	async function store(): Promise<void> {
+		[problem, progress] = ['', w().sending];
+		const timer = setInterval(showProgress, 1500);
+		try {
+			result = await preview?.store();
+			keep(currencyKey, { currency: preview?.answers.currency });
+		} catch (error) {
+			problem = errorMessage(error);
+		}
+		clearInterval(timer);
+		progress = '';
+	}
 </script>
 
-<Dialog open title={w().import} wide={table.length > 0} onclose={done}>
+<Dialog open title={customersWords().import} wide={!!preview} onclose={done}>
 	{#if result}
-		<p>
-			{sentences(
-				w().sent(result.accepted, result.known),
-				result.again > 0 && w().again(result.again),
-				result.hidden > 0 && w().hidden(result.hidden),
-				result.unpaid > 0 && w().unpaid(result.unpaid),
-			)}
-		</p>
-		{#if result.problems.length}<Note>
-				{w().wrong(result.problems.length)}
-				{#each result.problems.slice(0, 20) as one, i (i)}<br />{escapeControls(one)}{/each}
-			</Note>{/if}
+		<p><strong>{w().imported(result.new, result.orders - result.new)}</strong></p>
+		<ImportSummary plan={result} />
+		{#if result.import}<p class="soft">{w().undoable}</p>{/if}
 	{:else}
-		<p class="soft">{w().importHelp}</p>
+		{#if !preview}<p class="soft">{w().help}</p>{/if}
 		{#if domain && catalog.domains.length > 1}<p>{w().allFor(domain)}</p>{/if}
-		<TableFile label={w().choose} onchoose={read} />
-		{#if busy}<Loading />{:else if table.length > 1}
-			<div>
-				{#each Object.keys(columns) as Column[] as column (column)}
-					<Choice
-						label={w().columns[column]}
-						options={[
-							['', w().missing],
-							...(table[0] ?? []).map((name, i): [string, string] => [
-								`${i}`,
-								`${name} (${(table[1]?.[i] ?? '').slice(0, 20)})`,
-							]),
-						]}
-						bind:value={
-							() => `${chosen[column] ?? ''}`, (v) => (chosen[column] = v ? Number(v) : undefined)
-						}
-					/>
-				{/each}
-				<Reading of={column('customer')} bind:value={reading} />
-				{#if lacksCurrency}<Field label={w().currency} bind:value={currency} maxlength={3} />{/if}
-			</div>
-			{#if !ready}<Note>{w().needs}</Note>{:else if sent}<p role="status">{sent}</p>{/if}
+		<TableFile label={customersWords().choose} onchoose={read} />
+		{#if preview}
+			{#if sheets.length > 1}
+				<Choice
+					label={w().sheet(sheets.length)}
+					options={sheets.map((sheet, i) => [`${i}`, sheet.name || `${i + 1}`])}
+					bind:value={() => `${sheets.findIndex((one) => one === preview?.sheet)}`, (i) => show(sheets[+i])}
+				/>
+			{/if}
+			{#if plan}<ImportSummary {plan} stale={!preview.isCurrent} />{/if}
+			{#if !preview.isCurrent}<p role="status" class="soft">{w().checking}</p>{/if}
+			{#if preview.problem}<Note kind="bad">{preview.problem}</Note>{/if}
+			{#if preview.header}
+				<ImportAnswers {preview} />
+				<ImportColumns {preview} />
+			{/if}
+			{#if lacks}<Note>{lacks}</Note>{/if}
+		{:else if !progress}
+			<ImportList />
 		{/if}
 	{/if}
+	{#if progress}<p role="status">{progress}</p>{/if}
 	{#if problem}<Note kind="bad">{problem}</Note>{/if}
 	{#snippet actions()}
 		<Button kind="bare" onclick={done}>{common().close}</Button>
-		{#if !result && ready && table.length > 1}<Button kind="main" onclick={start}>
-				{w().send(table.length - 1)}
-			</Button>{/if}
+		{#if !result && plan?.accepted}
+			<Button kind="main" disabled={!preview?.isCurrent || !!lacks} onclick={store}>
+				{plan.orders ? w().store(plan.orders) : w().storeRefunds}
+			</Button>
+		{/if}
 	{/snippet}
 </Dialog>
-
-<style>
-	div {
-		display: grid;
-		grid-template-columns: repeat(auto-fit, minmax(min(100%, 15rem), 1fr));
-		gap: 0.75rem 1rem;
-	}
-</style>

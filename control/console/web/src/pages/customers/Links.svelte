@@ -19,11 +19,12 @@
 	import { condition } from '../../subjects/link/state';
 	import { money } from '../../text/money';
 	import { postOf } from '../../subjects/week/week';
-	import { called, idsOf, titled, usual } from './ids';
+	import GreetingList from './GreetingList.svelte';
+	import { Greetings } from './greetings.svelte';
+	import { called, contactOf, customerColumn, forgetContacts, idsOf, titled, usual } from './ids';
 	import { keepInvitation, takeInvitation } from './invitation';
 	import { all } from './list';
 	import Names from './Names.svelte';
-	import { guess } from './orders';
 	import Reading from './Reading.svelte';
 	import { readTable } from './table';
 	import TableFile from './TableFile.svelte';
@@ -44,6 +45,7 @@
 	/** A short link or live code that customers can get their own links to. */
 	type Target = { slug: string; title: string; group?: boolean; pass?: boolean; waits?: boolean; ready?: boolean };
 	let targets: Target[] | undefined = $state.raw();
+	const greetings = untrack(() => tier && new Greetings(domain, tier));
 	let chosen = $state('');
 	let typed = $state('');
 	let who = $state(untrack(() => person?.customer ?? ''));
@@ -51,10 +53,10 @@
 	let table: string[][] = $state.raw([]);
 	let column = $state(0);
 	/** What was typed instead of the suggested message. */
-	let edited = $state(untrack(() => (invites && tier ? takeInvitation(tier) : undefined)));
+	let edited = $state(untrack(() => (invites && tier ? takeInvitation(tier) : undefined) ?? greetings?.round?.text));
 	let brought = $state(false);
 	let made = $state('');
-	/** The first customers of the tier with their links, to write to one by one. */
+	/** The customers of the tier with their links, to write to one by one. */
 	let people: Schemas['CustomerBody'][] = $state.raw([]);
 	let problem = $state('');
 	const slug = $derived(chosen || typed.trim().replace(/^.*\//, ''));
@@ -84,19 +86,22 @@
 		const invite = groups.filter((g) => g.pass);
 		targets = invites ? [...invite, ...others, ...groups.filter((g) => !g.pass)] : [...others, ...groups];
 		chosen = (invites ? invite : targets)[0]?.slug ?? '';
+		const kept = greetings?.round?.slug;
+		if (kept) {
+			[chosen, typed] = targets.some((t) => t.slug === kept) ? [kept, ''] : ['', kept];
+		}
 	});
 
-	const most = 50;
 	$effect(() => {
 		if (!tier || !targets || !slug) {
 			return;
 		}
-		const query = { domain, tier, link, limit: most };
+		const query = { domain, tier, link };
 		let current = true;
 		const timer = setTimeout(
 			async () => {
-				const { data } = await settle(api.GET('/v1/customers', { params: { query } }));
-				people = current ? (data?.customers ?? []) : people;
+				const found = await all(query).catch(() => []);
+				people = current ? found : people;
 			},
 			chosen ? 0 : 500,
 		); // while somebody types
@@ -106,10 +111,29 @@
 		};
 	});
 
+	$effect(() => {
+		const ids = people.map((c) => c.customer).filter(contactOf);
+		untrack(() => greetings?.keepContacts(ids));
+	});
+
+	function tick(id: string, copied: boolean): void {
+		greetings?.change({ slug, text: edited });
+		greetings?.tick(id, copied);
+	}
+	function edit(typed: string): void {
+		edited = typed;
+		greetings?.change({ text: typed });
+	}
+	function finish(): void {
+		greetings?.end();
+		forgetContacts();
+		done();
+	}
+
 	async function read(file: File | undefined) {
-		const rows = file && (await readTable(file).catch(() => undefined));
+		const rows = file && (await readTable(file));
 		[table, problem] = [rows ?? [], rows ? '' : w().old];
-		column = guess(rows?.[0] ?? []).customer ?? 0;
+		column = customerColumn(table);
 	}
 	/** Passes on who came, so that orders of friends are known, or stops it. */
 	async function credit(): Promise<void> {
@@ -130,8 +154,13 @@
 			const found = await all({ domain, tier, link });
 			download(
 				csv([
-					[w().columns.customer, w().url, w().message],
-					...found.map((c) => [called(c.customer), c.url ?? '', message(c.url)]),
+					[w().customerColumn, w().url, w().message, w().personName],
+					...found.map((c) => [
+						called(c.customer),
+						c.url ?? '',
+						message(c.url),
+						contactOf(c.customer)?.name ?? '',
+					]),
 				]),
 				`${w().names[tier]}.csv`,
 			);
@@ -210,18 +239,21 @@
 	{#if tier}<Field
 			label={w().message}
 			lines
-			bind:value={() => text, (typed) => (edited = typed)}
+			bind:value={() => text, edit}
 			help={w().messageHow}
 			maxlength={500}
 		/>{/if}
-	{#each people as c (c.customer)}<div class="person">
-			<span class="clip">{escapeControls(titled(c.customer))}</span><CopyButton text={message(c.url)} stays />
-		</div>{/each}
-	{#if people.length === most}<p class="second soft">{w().rest}</p>{/if}
+	{#if greetings}
+		<GreetingList {people} copied={greetings.round?.copied ?? []} {message} ontick={tick} />
+		{#if greetings.round}
+			<p class="second soft">{w().keptHere}</p>
+			<div><Button onclick={finish}>{w().finish}</Button></div>
+		{/if}
+	{/if}
 	{#if !tier && !person}
 		{#if table.length}
 			<label>
-				{w().columns.customer}
+				{w().customerColumn}
 				<select bind:value={column}>
 					{#each table[0] ?? [] as name, i (i)}<option value={i}>{escapeControls(name)}</option>{/each}
 				</select>
@@ -246,12 +278,3 @@
 			{tier || table.length ? w().list : w().make}
 		</Button>{/snippet}
 </Dialog>
-
-<style>
-	.person {
-		display: flex;
-		align-items: center;
-		justify-content: space-between;
-		gap: 1rem;
-	}
-</style>

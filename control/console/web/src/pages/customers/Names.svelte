@@ -3,8 +3,7 @@
 	import { session } from '../../app/session.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
-	import { called, idsOf, nameless, usual } from './ids';
-	import { guess } from './orders';
+	import { called, customerColumn, idsOf, nameless, noteNames, usual } from './ids';
 	import Reading from './Reading.svelte';
 	import { readTable } from './table';
 	import TableFile from './TableFile.svelte';
@@ -24,9 +23,9 @@
 	const people = $derived(table.slice(1).map((row) => row[column] ?? ''));
 
 	async function read(file: File | undefined) {
-		const rows = file && (await readTable(file).catch(() => undefined));
+		const rows = file && (await readTable(file));
 		[table, problem] = [rows ?? [], rows ? '' : w().old];
-		column = guess(rows?.[0] ?? []).customer ?? 0;
+		column = customerColumn(table);
 	}
 	$effect(() => {
 		if (!people.length) {
@@ -37,7 +36,10 @@
 		const timer = setTimeout(
 			() =>
 				idsOf(people, keyOf, how).then(
-					() => ([problem, searched] = ['', true]),
+					(ids) => {
+						noteNames(table, ids);
+						[problem, searched] = ['', true];
+					},
 					(error: unknown) => (problem = errorMessage(error)),
 				),
 			500,
@@ -51,7 +53,7 @@
 	<div><TableFile label={w().orderTable} onchoose={read} /></div>
 	{#if table.length}
 		<label>
-			{w().columns.customer}
+			{w().customerColumn}
 			<select bind:value={column}>
 				{#each table[0] ?? [] as name, i (i)}<option value={i}>{escapeControls(name)}</option>{/each}
 			</select>

@@ -24,6 +24,7 @@
 	import Connect from '../../subjects/results/Connect.svelte';
 	import { all, money } from '../../text/money';
 	import { resultsWords } from '../../subjects/results/words';
+	import { downloadLines } from './lines';
 	import PartnerForm from './PartnerForm.svelte';
 	import PartnerLink from './PartnerLink.svelte';
 	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
@@ -147,6 +148,10 @@
 		]);
 	};
 	const table = () => download(csv([w().columns, ...(owed ?? []).flatMap(rows)]), `${owed?.[0]?.month}.csv`);
+	async function lineTable() {
+		const of = statement && name ? [statement] : (owed ?? []);
+		refused = await downloadLines(of).catch((error: unknown) => error);
+	}
 </script>
 
 <header>
@@ -158,6 +163,7 @@
 				value={owed[0]?.month}
 				onchange={(event) => route.set({ month: event.currentTarget.value })}
 			/><Button icon="download" onclick={table}>{w().table}</Button>{/if}
+		{#if name ? statement : owed?.length}<Button icon="download" onclick={lineTable}>{w().lineTable}</Button>{/if}
 		{#if name && partner}<CopyButton text={partner.url} name={w().page} />{/if}
 		{#if session.may('put-partner')}
 			{#if name}<Button onclick={() => (editing = true)}>{w().edit}</Button><Button

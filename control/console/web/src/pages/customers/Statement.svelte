@@ -7,6 +7,7 @@
 	import { language } from '../../text/language.svelte';
 	import { money } from '../../text/money';
 	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
+	import { kindOf } from './lineKind';
 	import { partnerWords as w } from './partnerWords';
 
 	/** What a partner is owed for a month, order by order: for the partner, and with judge for the shop. Without counts, a
@@ -73,14 +74,14 @@
 		<li>
 			<span class="row">
 				<strong>{money({ amount: l.amount, currency: l.currency }, true)}</strong><span>
-					{l.refund ? `${w().refund} ` : ''}{money({ amount: l.value, currency: l.currency }, true)}
+					{l.refund ? `${kindOf(l)} ` : ''}{money({ amount: Math.abs(l.value), currency: l.currency }, true)}
 				</span>
 			</span>
 			<span class="row second soft">
 				<span class={{ warn: l.state === 'held' }}>
 					{l.until
 						? w().until(l.until)
-						: l.refund && l.state === 'payable'
+						: l.refund && l.value > 0 && l.state === 'payable'
 							? w().taken
 							: judge && doubtful.includes(l)
 								? w().yours

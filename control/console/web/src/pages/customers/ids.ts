@@ -6,14 +6,61 @@ import { language } from '../../text/language.svelte';
 import { doubtful, nobody, rounded, telling, type Reading } from './telling';
 import { customersWords as w } from './words';
 
-/** What tables that were opened here call customers, by id: it goes with the page. */
-const names = new SvelteMap<string, string>();
+/** What a table that was opened here says about a customer. */
+export interface Contact {
+	/** Their phone number or address for e-mail. */
+	address?: string;
+	name?: string;
+}
+
+/** By id. They go with the page, unless a round of greetings keeps them. */
+const contacts = new SvelteMap<string, Contact>();
+export const contactOf = (id: string): Contact | undefined => contacts.get(id);
+const note = (id: string, known: Contact) => contacts.set(id, { ...contacts.get(id), ...known });
+export const restoreContacts = (kept: Record<string, Contact>): void =>
+	Object.entries(kept).forEach(([id, contact]) => note(id, contact));
+export const forgetContacts = (): void => contacts.clear();
+
+/** The index of the first column with values whose name matches one of some patterns, the best first; else -1. */
+function columnOf([header = [], ...rows]: string[][], patterns: RegExp[]): number {
+	const find = (pattern: RegExp) => header.findIndex((name, i) => pattern.test(name) && rows.some((row) => row[i]));
+	return patterns.map(find).find((column) => column >= 0) ?? -1;
+}
+
+/** The column of a table that most likely says who its customers are. */
+export const customerColumn = (table: string[][]): number =>
+	Math.max(
+		0,
+		columnOf(table, [
+			/^(?!收|shipping).*(phone|mobile|手机|电话|telefon)/i,
+			/e-?mail|邮箱/i,
+			/^(?!.*(name|名|备注|留言|等级|付)).*(customer|client|member|客户|会员|买家|kunde)/i,
+			/phone|手机|电话/i,
+		]),
+	);
+
+/** Notes the names that a table has for the customers in it, whose ids are given by what the table calls them. */
+export function noteNames(table: string[][], ids: Map<string, string>): void {
+	const nameColumn = columnOf(table, [
+		/^((买家|客户|会员)?(姓名|昵称|名称)|(买家)?会员名|买家|客户|(customer|buyer|billing|full) ?name|kunde)$/i,
+		/^(收(货|件)人(姓名|\/提货人)?|shipping name|first name.*|name)$/i,
+	]);
+	const column = customerColumn(table);
+	for (const row of nameColumn < 0 || nameColumn === column ? [] : table.slice(1)) {
+		const [id, name] = [ids.get(row[column] ?? ''), row[nameColumn]];
+		if (id && name && !name.startsWith('#')) {
+			note(id, { name }); // Shopify's column Name has order numbers, such as #1001.
+		}
+	}
+}
+
 /** A customer as somebody knows them, as far as this page can tell. */
-export const called = (id: string): string => names.get(id) ?? id;
+export const called = (id: string): string => contacts.get(id)?.address ?? id;
 /** Whether all that is known of a customer is the hash of a phone number or the like, which says nothing to anybody. */
 export const nameless = (id: string): boolean => /^[\da-f]{64}$/.test(called(id));
 /** A customer for people to read. */
-export const titled = (id: string): string => (nameless(id) ? w().nameless(id.slice(0, 4)) : called(id));
+export const titled = (id: string): string =>
+	[contacts.get(id)?.name, nameless(id) ? w().nameless(id.slice(0, 4)) : called(id)].filter(Boolean).join(' ');
 
 const bytes = (text: string): BufferSource => new TextEncoder().encode(text);
 
@@ -75,7 +122,7 @@ export async function idsOf(
 	for (let i = 0, all = [...secrets]; i < all.length; i += 5000) {
 		// one after the other, a big table would take minutes
 		const added = await Promise.all(all.slice(i, i + 5000).map(add));
-		added.forEach(([id, name]) => names.set(id, name)); // at once: after each change, pages look for all their customers
+		added.forEach(([id, address]) => note(id, { address })); // at once: after each change, pages look for all their customers
 	}
 	return ids;
 }

@@ -1,144 +1,137 @@
-// Reads tables in the browser, since they may have phone numbers, which never leave it.
+// Decodes tables in the browser, since they may have names and phone numbers, which never leave it. What the cells of a
+// table of orders mean is for the server to say.
+import { sheetsOf } from './workbook';
 
-/** The rows of a table from the names of its columns on: above them, some shops write what it is about, in few cells. */
-export async function readTable(file: Blob): Promise<string[][] | undefined> {
-	const rows = await rowsOf(file);
-	const filled = (row: string[]) => row.filter(Boolean).length;
-	const widest = Math.max(...(rows ?? []).slice(0, 50).map(filled));
-	return rows?.slice(
-		Math.max(
-			0,
-			rows.findIndex((row) => filled(row) > widest / 2),
-		),
-	);
+/** A text file, or a sheet of a workbook. */
+export interface Sheet {
+	name: string;
+	separator: string;
+	/** All rows, with empty ones, so that each has the number that a spreadsheet shows. */
+	rows: string[][];
+	/** The index of the row that names the columns. */
+	header: number;
 }
 
-/** The rows of a workbook's first sheet, or of text in UTF-8, UTF-16 or GB18030. Merged cells have their value in the
- * first one. Undefined: the file is neither. */
-async function rowsOf(file: Blob): Promise<string[][] | undefined> {
+/** In how many rows the header is looked for: above it, some shops write what the table is about. */
+const headerWithin = 20;
+/** What is not the name of a column: a number, an amount, a date or an address for e-mail. */
+const datum = /^[\s"'=#+\-\p{Sc}]*\d\P{L}*$|\d{5}|@/u;
+
+const namesIn = (row: string[]): number => (row.some((cell) => datum.test(cell)) ? 0 : row.filter(Boolean).length);
+
+/** The first row with the most names, and how many these are. */
+function headerOf(rows: string[][]): { header: number; names: number } {
+	let best = { header: -1, names: 0 };
+	for (let i = 0, seen = 0; i < rows.length && seen < headerWithin; i++) {
+		const row = rows[i] ?? [];
+		const names = namesIn(row);
+		best = names > best.names ? { header: i, names } : best;
+		seen += row.some(Boolean) ? 1 : 0;
+	}
+	return best;
+}
+
+/** A cell without what shops put around it so that spreadsheets keep it as text: ="0012". */
+const plain = (cell: string): string =>
+	cell
+		.trim()
+		.replace(/^="(.*)"$/s, '$1')
+		.trim();
+
+/** The sheets of a file that have a header. Undefined: the file is neither text nor a workbook. */
+export async function readSheets(file: Blob): Promise<Sheet[] | undefined> {
 	const bytes = new Uint8Array(await file.arrayBuffer());
 	const magic = [...bytes.subarray(0, 4)].map((b) => b.toString(16).padStart(2, '0')).join('');
-	if (magic === '504b0304') {
-		return workbook(bytes);
+	if (magic === 'd0cf11e0') {
+		return undefined; // the workbooks of before 2007
 	}
-	return magic === 'd0cf11e0' ? undefined : split(decode(bytes)); // the workbooks of before 2007
+	const found = magic === '504b0304' ? await sheetsOf(bytes, plain) : [sheetOfText(decode(bytes))];
+	return found
+		.map((sheet) => ({ separator: ',', ...sheet, header: headerOf(sheet.rows).header }))
+		.filter((sheet) => sheet.header >= 0);
+}
+
+/** A sheet's rows from the header on, without empty ones. */
+export const filledRows = ({ rows, header }: Sheet): string[][] =>
+	rows.slice(header).filter((row) => row.some(Boolean));
+
+/** The filled rows of a file's first sheet. Undefined: the file cannot be read. */
+export async function readTable(file: Blob): Promise<string[][] | undefined> {
+	const sheets = await readSheets(file).catch(() => undefined);
+	return sheets && (sheets[0] ? filledRows(sheets[0]) : []);
+}
+
+function strictly(encoding: string, bytes: Uint8Array): string | undefined {
+	try {
+		return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+	} catch {
+		return undefined;
+	}
+}
+
+/** Whether most bytes beyond ASCII stand alone, as ä and ¥ do in Western text. Chinese characters take two. */
+function isWestern(bytes: Uint8Array): boolean {
+	const isHigh = (at: number) => (bytes[at] ?? 0) > 0x7f;
+	let [high, alone] = [0, 0];
+	for (let at = 0; at < bytes.length; at++) {
+		// A no-break space often stands beside a sign.
+		if (isHigh(at)) {
+			high++;
+			alone += (!isHigh(at - 1) && !isHigh(at + 1)) || bytes[at] === 0xa0 || bytes[at - 1] === 0xa0 ? 1 : 0;
+		}
+	}
+	return 2 * alone > high;
 }
 
 function decode(bytes: Uint8Array): string {
-	const wide = { fffe: 'utf-16le', feff: 'utf-16be' }[[...bytes.subarray(0, 2)].map((b) => b.toString(16)).join('')];
-	try {
-		return new TextDecoder(wide ?? 'utf-8', { fatal: true }).decode(bytes);
-	} catch {
-		return new TextDecoder('gb18030').decode(bytes);
+	const [first, second] = bytes;
+	if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
+		return new TextDecoder('utf-16le').decode(bytes);
 	}
+	if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
+		return new TextDecoder('utf-16be').decode(bytes);
+	}
+	return strictly('utf-8', bytes) ?? new TextDecoder(isWestern(bytes) ? 'windows-1252' : 'gb18030').decode(bytes);
 }
 
-/** The rows of comma-separated values, which may be separated by semicolons or tabs as well. */
-function split(text: string): string[][] {
-	const first = text.slice(0, text.search(/[\r\n]|$/));
-	const separator = [',', ';', '\t'].sort((a, b) => first.split(b).length - first.split(a).length)[0];
+function sheetOfText(text: string): Omit<Sheet, 'header'> {
+	const [line = '', told] = /^"?sep=(.)"?(?=[\r\n])/i.exec(text) ?? [];
+	const table = text.slice(line.length);
+	const names = (separator: string) => headerOf(split(table.slice(0, 65_536), separator)).names;
+	const separator = told ?? [',', ';', '\t', '|'].sort((a, b) => names(b) - names(a))[0] ?? ',';
+	return { name: '', separator, rows: split(table, separator) };
+}
+
+/** The text of a quoted cell that begins at a position, and the position behind it. A quote within it is doubled. */
+function unquote(text: string, from: number): [cell: string, end: number] {
+	const parts: string[] = [];
+	let at = from;
+	while (text[at] === '"') {
+		const close = text.indexOf('"', at + 1);
+		if (close < 0) {
+			return ['', from]; // It is never closed, so it is a quote like any other character.
+		}
+		parts.push(text.slice(at + 1, close));
+		at = close + 1;
+	}
+	return [parts.join('"'), at];
+}
+
+/** The rows of separated values, whose lines end in any way. */
+function split(text: string, separator: string): string[][] {
 	const rows: string[][] = [];
 	let row: string[] = [];
-	for (let at = 0; at <= text.length;) {
-		let cell = '';
-		while (text[at] === '"') {
-			// a quote within is doubled
-			const end = text.indexOf('"', at + 1);
-			cell += (cell && '"') + text.slice(at + 1, end < 0 ? undefined : end);
-			at = end < 0 ? text.length : end + 1;
-		}
-		const start = at;
-		while (at < text.length && text[at] !== separator && text[at] !== '\n') {
+	for (let at = 0; at <= text.length; at++) {
+		const [quoted, start] = unquote(text, at);
+		at = start;
+		while (at < text.length && text[at] !== separator && text[at] !== '\n' && text[at] !== '\r') {
 			at++;
 		}
-		row.push((cell + text.slice(start, at)).trim());
-		if (text[at] !== separator || at === text.length) {
-			if (row.some(Boolean)) {
-				rows.push(row);
-			}
+		row.push(plain(quoted + text.slice(start, at)));
+		if (text[at] !== separator) {
+			rows.push(row);
 			row = [];
-		}
-		at++;
-	}
-	return rows;
-}
-
-/** A file of a ZIP archive, the first whose name matches. */
-async function unpack(zip: Uint8Array, name: RegExp): Promise<string> {
-	const data = new DataView(zip.buffer);
-	let end = zip.length - 22;
-	while (end > 0 && data.getUint32(end, true) !== 0x06054b50) {
-		end--;
-	}
-	const found: [name: string, at: number, size: number, method: number][] = [];
-	for (let at = data.getUint32(end + 16, true), n = data.getUint16(end + 10, true); n > 0; n--) {
-		const length = data.getUint16(at + 28, true);
-		const path = new TextDecoder().decode(zip.subarray(at + 46, at + 46 + length));
-		if (name.test(path)) {
-			found.push([
-				path,
-				data.getUint32(at + 42, true),
-				data.getUint32(at + 20, true),
-				data.getUint16(at + 10, true),
-			]);
-		}
-		at += 46 + length + data.getUint16(at + 30, true) + data.getUint16(at + 32, true);
-	}
-	const [, head, size, method] = found.sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))[0] ?? [
-		'',
-		0,
-		0,
-		-1,
-	];
-	if (method < 0) {
-		return '';
-	}
-	const start = head + 30 + data.getUint16(head + 26, true) + data.getUint16(head + 28, true);
-	const stored = new Blob([zip.subarray(start, start + size) as BlobPart]);
-	return new Response(method ? stored.stream().pipeThrough(new DecompressionStream('deflate-raw')) : stored).text();
-}
-
-const entities: Record<string, string> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
-const plain = (xml: string): string =>
-	[...xml.replace(/<rPh.*?<\/rPh>/gs, '').matchAll(/<t(?: [^>]*)?>([^<]*)<\/t>/g)]
-		.map((t) => t[1])
-		.join('')
-		.replace(/&(#x?)?(\w+);/g, (all, code, name) =>
-			code ? String.fromCodePoint(parseInt(name, code === '#x' ? 16 : 10)) : (entities[name] ?? all),
-		);
-
-/** A number as people see it: workbooks have 59.899999999999999 for 59.9. Long ones stay, as they may be rounded ids. A
- * third decimal gets a fourth, or it would look like thousands. */
-const decimal = (value: string) =>
-	/[.e]/i.test(value) && Math.abs(Number(value)) < 1e15
-		? String(Number(Number(value).toPrecision(15))).replace(/\.\d{3}$/, '$&0')
-		: value;
-
-async function workbook(zip: Uint8Array): Promise<string[][]> {
-	const texts = [...(await unpack(zip, /^xl\/sharedStrings\.xml$/)).matchAll(/<si>(.*?)<\/si>/gs)].map((one) =>
-		plain(one[1] ?? ''),
-	);
-	const sheet = await unpack(zip, /^xl\/worksheets\/sheet\d*\.xml$/);
-	const rows: string[][] = [];
-	for (const [, cells = ''] of sheet.matchAll(/<row\b[^>]*>(.*?)<\/row>/gs)) {
-		const row: string[] = [];
-		for (const [, column = '', type = '', content = ''] of cells.matchAll(
-			/<c\b(?=[^>]*\br="([A-Z]+))(?=(?:[^>]*\bt="(\w+))?)[^>]*?(?:\/>|>(.*?)<\/c>)/gs,
-		)) {
-			const value = /<v>([^<]*)<\/v>/.exec(content)?.[1] ?? '';
-			const at = [...column].reduce((n, letter) => 26 * n + letter.charCodeAt(0) - 64, 0) - 1;
-			row[at] = (
-				type === 's'
-					? (texts[Number(value)] ?? '')
-					: type === 'inlineStr'
-						? plain(content)
-						: type === '' || type === 'n'
-							? decimal(value)
-							: value
-			).trim();
-		}
-		if (row.some(Boolean)) {
-			rows.push(Array.from(row, (cell) => cell ?? ''));
+			at += text.startsWith('\r\n', at) ? 1 : 0;
 		}
 	}
 	return rows;

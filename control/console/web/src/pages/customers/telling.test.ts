@@ -1,8 +1,11 @@
+import people from '../../../../../cli/orders/testdata/people.json';
 import { doubtful, nobody, telling } from './telling';
 
 const id = undefined;
 const [china, germany, america, unknown] = ['86', '49', '1', ''];
 const cases: [name: string, country: string, want: string | undefined, own?: boolean][] = [
+	// The command line is tested with the same file, so that both give a customer the same id.
+	...people.map(({ cell, country, secret, own }): (typeof cases)[number] => [cell, country, secret, own ?? false]),
 	// however it is written, and whatever stands beside it
 	...[
 		'+49 170 1234567',

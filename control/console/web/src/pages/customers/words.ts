@@ -1,6 +1,5 @@
 import { number } from '../../text/format';
 import { words } from '../../text/language.svelte';
-import type { Column } from './orders';
 
 export type Tier = 'key' | 'high' | 'potential' | 'lost';
 
@@ -15,15 +14,15 @@ export const customersWords = words({
 			n === 100
 				? 'No visitors recognised yet'
 				: n
-					? `${n}% of visits are anonymous`
+					? `${n}% of clicks are anonymous`
 					: 'All visitors are recognised',
 		known: (n: number, of: number) =>
 			n === 100
 				? `You have ${people(of)} in total.`
 				: n
 					? `The other ${n}% are from customers you know. You have ${people(of)} in total.`
-					: `You have ${people(of)}, but none of their visits have been recognised yet.`,
-		visits: 'Visits in the last 60 days. Each person is counted once a day.',
+					: `You have ${people(of)}, but none of their clicks have been recognised yet.`,
+		visits: 'Clicks in the last 60 days. Each person is counted once a day.',
 		guess: 'Visitors who are not recognised are left out.',
 		how: 'How to recognise more customers',
 		howText:
@@ -41,7 +40,7 @@ export const customersWords = words({
 			key: () => 'buy the most, or referred a friend who bought something',
 			high: () => 'buy a lot and come back',
 			potential: () => 'have visited, but not often',
-			lost: (days: number) => `not seen for ${days} days`,
+			lost: (days: number) => `away for ${days} days, and no order since`,
 		} as Record<string, (days: number) => string>,
 		todo: {
 			key: 'Talk to them personally, and let them try new products first.',
@@ -78,48 +77,26 @@ export const customersWords = words({
 		who: 'Your ID for the customer, or their phone number',
 		forgotten: 'Customer deleted',
 		import: 'Import orders',
-		importHelp:
-			'Export the orders from your shop as an XLSX or CSV file. Phone numbers are converted to IDs in this browser and never uploaded.',
 		choose: 'Choose a file',
 		old: 'This file is not a spreadsheet, or is in the old XLS format. Save it as XLSX or CSV.',
-		empty: 'The file contains no rows.',
 		insecure: 'Phone numbers can only be converted to IDs over HTTPS. Open the console at an https:// address.',
-		allFor: (domain: string) =>
-			`All orders in the file are recorded for ${domain}. Import the orders of other domains separately.`,
-		columns: {
-			order: 'Order number',
-			customer: 'Customer ID or phone',
-			value: 'Amount',
-			refunded: 'Refunded',
-			currency: 'Currency',
-			state: 'Status',
-			at: 'Time',
-		} as Record<Column, string>,
-		missing: '–',
-		needs: 'Choose the columns that contain the order number and the customer.',
 		unclear: (rows = 0) =>
 			`${rows ? `${rows === 1 ? '1 customer has' : `${number(rows)} customers have`} no link. ` : ''}A phone number cannot identify a customer if it contains asterisks or an extension, or has been rounded by a spreadsheet (1.38E+10).`,
 		whence: 'Some of the numbers may be phone numbers without a country code. Enter the country code, or tick the box if they are your own IDs.',
 		own: 'Long numbers without a + are my own IDs, not phone numbers',
 		country: 'Country code for phone numbers without one',
-		currency: 'Currency for orders without one',
-		again: (n: number) => `${n === 1 ? '1 duplicate row was' : `${number(n)} duplicate rows were`} ignored.`,
-		hidden: (n: number) =>
-			`${orders(n)} could not be matched to a customer, because the phone number contains asterisks or an extension, or was rounded by a spreadsheet (1.38E+10).`,
-		unpaid: (n: number) => `${n === 1 ? '1 unpaid order was' : `${number(n)} unpaid orders were`} left out.`,
-		rounded:
-			'A spreadsheet program has rounded the order numbers (2.02E+17), so orders cannot be told apart. Use the original file exported from your shop.',
-		send: (n: number) => `Import ${n === 1 ? '1 row' : `${number(n)} rows`}`,
-		sending: (n: number, of: number) => `${number(n)} of ${number(of)} sent`,
-		sent: (n: number, known: number) =>
-			known === n && n
-				? `No new orders. ${orders(n)} updated.`
-				: `${orders(n - known)} imported.${known ? ` ${orders(known)} updated.` : ''}`,
-		wrong: (n: number) => `${orders(n)} could not be imported:`,
 		messages: 'Messages',
 		messagesHelp:
 			'Copy each message and send it yourself. Suodi does not send anything. Each one contains a personal link, which shows you when the customer visits.',
-		rest: 'These are the first 50 customers. Download the list to see everyone.',
+		copied: (n: number, of: number) => `${number(n)} of ${number(of)} done`,
+		copyAddress: 'Copy contact',
+		more: (n: number) => `Show more (${number(n)} left)`,
+		keptHere: 'Ticks, names and numbers are kept on this device until you finish or sign out.',
+		finish: 'Finish, and remove them from this device',
+		unfinished: (tier: string, n: number) => `Your messages to “${tier}” are not finished: ${number(n)} done.`,
+		resume: 'Continue',
+		customerColumn: 'Customer ID or phone',
+		personName: 'name',
 		links: 'Personal links',
 		linksHelp:
 			'Each customer gets their own link, so you can see when they visit. Send it in your next message. The destination page is not told who they are.',
@@ -133,7 +110,7 @@ export const customersWords = words({
 		waits: 'This group has no code yet, so nobody can join it.',
 		upload: 'Add a code',
 		friends:
-			'Credit customers with orders from friends they forward the link to. An sclid parameter is then added to the destination URL for everyone who opens this short link, and your shop’s system must report it with each order.',
+			'Credit customers with orders from friends they forward the link to. This turns on order tracking for everyone who opens this short link, and your shop must be connected.',
 		message: 'Message',
 		messageHow:
 			'{link} is replaced with each customer’s personal link. The downloaded list contains a message for each customer, ready to send.',
@@ -183,7 +160,8 @@ export const customersWords = words({
 		visits: '近 60 天的访问，每人每天算一次。',
 		guess: '认不出的访客不算进来。',
 		how: '怎么认出更多老客户',
-		howText: '你给了编号的人才算客户：订单里的、店铺订单表里的，或者有专属链接的。手机号不会离开这个浏览器。',
+		howText:
+			'知道手机号或会员号的人才算客户：订单里的、店铺订单表里的，或者有专属链接的。手机号不会离开这个浏览器。',
 		none: '还没有客户',
 		noneText: '导入店铺的订单表，就能看出谁常买、谁快流失、接下来做什么。',
 		tiers: '四类客户，分开经营',
@@ -197,7 +175,7 @@ export const customersWords = words({
 			key: () => '买得最多，或者介绍朋友来买过',
 			high: () => '买得多，回头也勤',
 			potential: () => '来过，还不常来',
-			lost: (days: number) => `${days} 天没来过`,
+			lost: (days: number) => `${days} 天没来，之后也没再买`,
 		} as Record<string, (days: number) => string>,
 		todo: {
 			key: '一对一维护，新品先请他们尝。',
@@ -229,47 +207,28 @@ export const customersWords = words({
 		save: '保存',
 		forget: '删除一位客户',
 		forgetHelp: '关于这位客户的记录和专属链接都会删掉。订单还在数据里，但不再属于任何人。',
-		who: '客户编号或手机号',
+		who: '客户的手机号或会员号',
 		forgotten: '已删除这位客户。',
 		import: '导入订单表',
-		importHelp: '店铺导出的 XLSX 或 CSV 都可以。手机号在浏览器里就换成编号，不会上传。',
 		choose: '选择表格',
 		old: '这是老式的 XLS，或者不是表格。请另存为 XLSX 或 CSV。',
-		empty: '表格里没有内容。',
 		insecure: '换算手机号需要 HTTPS，请用 https:// 打开控制台。',
-		allFor: (domain: string) => `文件里的订单都记在 ${domain} 下。其他域名的订单请分开导入。`,
-		columns: {
-			order: '订单号',
-			customer: '客户或手机号',
-			value: '金额',
-			refunded: '退款',
-			currency: '币种',
-			state: '订单状态',
-			at: '时间',
-		} as Record<Column, string>,
-		missing: '没有',
-		needs: '请选出订单号和客户所在的列。',
 		unclear: (rows = 0) =>
 			`${rows ? `有 ${number(rows)} 位客户没有生成链接。` : ''}手机号带星号、分机号，或被表格软件改成了 1.38E+10，认不出是谁。`,
-		whence: '有些数字可能是没写国家代码的手机号。请填写它们属于哪个国家；如果是自家编号，请勾选下面的选项。',
-		own: '这些长数字是自家编号，不是手机号',
+		whence: '有些数字可能是没写国家代码的手机号。请填写它们属于哪个国家；如果是店里的会员号，请勾选下面的选项。',
+		own: '这些长数字是店里的会员号，不是手机号',
 		country: '没写国家代码的手机号，国家代码是',
-		currency: '没写币种的订单用',
-		again: (n: number) => `有 ${number(n)} 行是重复的订单，只算一次。`,
-		hidden: (n: number) =>
-			`有 ${number(n)} 单的手机号带星号、分机号，或被表格软件改成了 1.38E+10，认不出是谁：订单照算，但不归任何客户。`,
-		unpaid: (n: number) => `有 ${number(n)} 单没付款，不算。`,
-		rounded: '订单号被表格软件改成了 2.02E+17 这样，分不清是哪一单。请直接用店铺导出的原表，不要另存。',
-		send: (n: number) => `导入 ${number(n)} 行`,
-		sending: (n: number, of: number) => `已上传 ${number(n)} 单，共 ${number(of)} 单`,
-		sent: (n: number, known: number) =>
-			known === n && n
-				? `没有新订单，这 ${number(n)} 单都已有记录，信息已更新。`
-				: `已导入 ${number(n - known)} 单。${known ? `另外 ${number(known)} 单已有记录，信息已更新。` : ''}`,
-		wrong: (n: number) => `有 ${number(n)} 单没有导入：`,
 		messages: '要发的消息',
 		messagesHelp: '这里不会自动发送：一条条复制，到微信或短信里发给对方。每条都带专属链接，点开就知道是谁来了。',
-		rest: '这里是前 50 位，导出的名单里有全部。',
+		copied: (n: number, of: number) => `共 ${number(of)} 位，已发 ${number(n)} 位`,
+		copyAddress: '复制号码',
+		more: (n: number) => `再显示一些（还有 ${number(n)} 位）`,
+		keptHere: '勾选、姓名和手机号保存在这台设备上，直到你点“发完了”或退出登录。',
+		finish: '发完了，从这台设备清除',
+		unfinished: (tier: string, n: number) => `给${tier}的消息还没发完，已发 ${number(n)} 位。`,
+		resume: '接着发',
+		customerColumn: '手机号或会员号',
+		personName: '姓名',
 		links: '专属链接',
 		linksHelp: '每位客户一条链接，点开就知道是谁来了。下次发消息时带上它，目标网页不会知道是谁。',
 		to: '链接打开哪里',
@@ -281,8 +240,7 @@ export const customersWords = words({
 		makeGroup: '先建一个 VIP 群',
 		waits: '这个群还没有二维码，现在谁也进不去。',
 		upload: '先上传群码',
-		friends:
-			'客户转给朋友，朋友下的单也算这位客户带来的。要请店铺系统的技术配合；勾选后，谁点这条短链，网址后面都会多一段 ?sclid=…',
+		friends: '客户转给朋友，朋友下的单也算这位客户带来的。勾选后这条短链会开启订单追踪，店铺要先接入。',
 		message: '要发的话',
 		messageHow: '【链接】会换成每位客户自己的链接。名单里每人一条，可以直接发。',
 		invite: '邀请进 VIP 群',

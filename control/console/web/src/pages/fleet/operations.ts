@@ -58,6 +58,8 @@ const things: Record<string, string> = {
 	chunk: '文件',
 	cluster: '集群升级',
 	customers: '客户',
+	orders: '订单表',
+	'order-import': '订单表的导入',
 	partner: '推荐人',
 	commissions: '佣金',
 	tiers: '客户分层标准',
