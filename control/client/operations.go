@@ -1080,8 +1080,8 @@ type ExportKitRequest struct {
 }
 
 // ExportKit is POST /v1/kits/export: create a kit from links and campaigns. The file
-// contains no group codes, member counts, passwords, notes or past dates. Nothing is
-// stored.
+// contains no group codes, member counts, passwords, notes or past dates, and asks for
+// every address that your questions do not replace. Nothing is stored.
 func (c *Client) ExportKit(ctx context.Context, r ExportKitRequest) (*PackedKit, *Response, error) {
 	return fetch[PackedKit](ctx, c, Call{Method: http.MethodPost, Path: "/v1/kits/export", Body: r.Body, NoKey: true})
 }

@@ -3209,6 +3209,18 @@ type NodeStatus struct {
 	WaitingEvents int `json:"waiting_events,omitempty"`
 }
 
+type Omission struct {
+	// Which post, button or link.
+	Name string `json:"name,omitempty"`
+	// Title of the link or campaign.
+	Of string `json:"of"`
+	// more_groups: only one group is made for each branch. next: the live code that follows
+	// is not included. link: a link of the campaign is not included. One of past_post,
+	// past_button, group_codes, more_groups, next, password, note, rules, aliases, dates,
+	// partner, link.
+	What string `json:"what"`
+}
+
 type OrderColumn struct {
 	// Absent: the column is not read. One of order, customer, value, refunded, currency,
 	// state, refund_state, cancelled_at, at, partner, item, click, name, domain.
@@ -3304,6 +3316,11 @@ type PackKitInput struct {
 type PackedKit struct {
 	// The kit as YAML; the first line is "template: 1".
 	File string `json:"file"`
+	// What the file does not have.
+	LeftOut []Omission `json:"left_out"`
+	// All that the kit asks: your questions, and one for every other address and for the
+	// branches of live codes.
+	Questions []Question `json:"questions"`
 }
 
 type Partner struct {

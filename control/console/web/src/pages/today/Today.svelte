@@ -76,12 +76,12 @@
 	/** The group that a post is being sent to is kept, as a phone reloads the page while one is in the chat app. */
 	const workName = `${session.me?.id} post`;
 	const keepPlace = (group: Group | undefined) =>
-		keepWork(workName, sending && group && { day: dayAgo(0), key: keyOf(sending.entry, group) });
+		keepWork(workName, sending && group && { day: dayAgo(0), key: postKey(sending.entry, group) });
 
 	function interrupted(): typeof sending {
 		const kept = recallWork<{ day: string; key: string }>(workName);
 		const isKept = (entry: Shown, group: Group) =>
-			kept?.day === dayAgo(0) && kept.key === keyOf(entry, group) && !postIn(entry, group);
+			kept?.day === dayAgo(0) && kept.key === postKey(entry, group) && !postIn(entry, group);
 		return entries
 			.map(({ week, entry, groups }) => ({
 				week,
