@@ -109,7 +109,8 @@ func drafts(t *testing.T, s *system, p *page) {
 	p.goTo("/settings")
 	p.press("Add a domain")
 	p.fill("Domain", "go.example.com"+kb.Enter)
-	p.await("a saved domain, and no draft", `!document.querySelector('dialog[open]') && !/go.example/.test(localStorage.drafts)`)
+	p.await("a saved domain, and no draft",
+		`!document.querySelector('dialog[open]') && !/go.example/.test(localStorage.drafts)`)
 	s.ask("GET", "/v1/domains/go.example.com", "")
 
 	p.goTo("/settings/people")

@@ -30,9 +30,11 @@ const (
 // linkKinds are the kinds of links, with whom a new url reaches.
 var linkKinds = []struct{ name, fields, reach string }{
 	{"plain", `"title":"Plain"`, everybody},
-	{"split", `"split":{"targets":[{"url":"` + oldAddress + `","weight":1},{"url":"https://b.example/","weight":1}]}`, nobody},
+	{"split", `"split":{"targets":[{"url":"` + oldAddress + `","weight":1},
+		{"url":"https://b.example/","weight":1}]}`, nobody},
 	{"routes", `"routes":[{"when":{"os":["ios"]},"to":"https://b.example/"}]`, some},
-	{"week", `"week":{"entries":[{"days":["mon","tue","wed","thu","fri","sat","sun"],"title":"Tea","url":"https://b.example/"}]}`, some},
+	{"week", `"week":{"entries":[{"days":["mon","tue","wed","thu","fri","sat","sun"],
+		"title":"Tea","url":"https://b.example/"}]}`, some},
 	{"app", `"deep_links":{"ios":"https://app.example.com/old"}`, some},
 	{"page", `"page":{"buttons":[{"title":"Menu","url":"` + oldAddress + `"}]}`, nobody},
 	{"live", `"live":{"slots":[{"name":"Regulars"}]}`, nobody},

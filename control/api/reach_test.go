@@ -17,8 +17,8 @@ func TestChangesSayWhomTheyReach(t *testing.T) {
 	n.do("POST", "/v1/edits?dry_run=true", `{"all":true,"set":`+change+`}`).want(200).
 		is(3, "changed").is(1, "reaches_nobody").is(1, "reaches_some").
 		is("go.example.com/ab", "warnings", 0, "link").is("deep_links", "warnings", 1, "cause")
-	n.do("POST", "/v1/edits?dry_run=true", `{"all":true,"move":{"from":"https://old.example/","to":"https://new.example/"}}`).
-		want(200).is(3, "changed").is(nil, "warnings")
+	const move = `{"all":true,"move":{"from":"https://old.example/","to":"https://new.example/"}}`
+	n.do("POST", "/v1/edits?dry_run=true", move).want(200).is(3, "changed").is(nil, "warnings")
 
 	n.do("PATCH", path, change, "Suodi-Dry-Run", "true").want(412).is("reaches_nobody", "errors", 0, "value")
 	n.do("GET", path, "").want(200).is("https://old.example/a", "url").is(nil, "warnings", 0)

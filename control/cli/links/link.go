@@ -329,7 +329,9 @@ func updateCommand(c *command.Line) *cobra.Command {
 				if err := placeTimes(ctx, c, api, key.Domain, fields); err != nil {
 					return nil, nil, err
 				}
-				call := client.Call{Method: http.MethodPatch, Path: command.LinkPath(key), Change: f.Change(), Body: fields}
+				call := client.Call{
+					Method: http.MethodPatch, Path: command.LinkPath(key), Change: f.Change(), Body: fields,
+				}
 				if err := confirmReach(ctx, confirm, api, call); err != nil {
 					return nil, nil, err
 				}

@@ -110,8 +110,12 @@ func (m *importing) report(job *client.ImportJob) error {
 	}
 	elapsed := time.Since(m.started)
 	if err := m.Pairs(
-		[2]string{"format", job.Format}, [2]string{done, output.Grouped(job.Created)}, [2]string{updated, counted(job.Updated)},
-		[2]string{"unchanged", counted(job.Unchanged)}, [2]string{skipped, counted(job.Skipped)}, [2]string{"failed", counted(job.Failed)},
+		[2]string{"format", job.Format},
+		[2]string{done, output.Grouped(job.Created)},
+		[2]string{updated, counted(job.Updated)},
+		[2]string{"unchanged", counted(job.Unchanged)},
+		[2]string{skipped, counted(job.Skipped)},
+		[2]string{"failed", counted(job.Failed)},
 		[2]string{"time", fmt.Sprintf("%s, %s rows/s", elapsed.Round(time.Millisecond), output.Grouped(uint64(float64(processed(job))/max(elapsed.Seconds(), 0.001))))},
 	); err != nil {
 		return err

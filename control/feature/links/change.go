@@ -100,7 +100,8 @@ func (s *Service) ChangeLink(
 // dryRunWith returns the answer to a dry run of a change that would be made, with a warning.
 func dryRunWith(warning *reach.Gap) error {
 	problem := endpoint.FromError(endpoint.ErrDryRun)
-	problem.Errors = []*huma.ErrorDetail{{Location: "body." + warning.Field, Message: warning.Text, Value: warning.Code}}
+	detail := &huma.ErrorDetail{Location: "body." + warning.Field, Message: warning.Text, Value: warning.Code}
+	problem.Errors = append(problem.Errors, detail)
 	return problem
 }
 

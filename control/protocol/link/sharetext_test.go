@@ -51,7 +51,8 @@ func FuzzCutShareText(f *testing.F) {
 		if !found {
 			return
 		}
-		if !strings.Contains(text, address) || !strings.HasPrefix(address, "http") || strings.ContainsAny(address, " \n") {
+		isAddress := strings.HasPrefix(address, "http") && !strings.ContainsAny(address, " \n")
+		if !isAddress || !strings.Contains(text, address) {
 			t.Errorf("%q has the address %q", text, address)
 		}
 		if utf8.RuneCountInString(title) > link.MaxTitle || strings.Contains(title, "\n") {

@@ -24,9 +24,13 @@ func TestCheck(t *testing.T) {
 		{"a split", split, newURL, "reaches_nobody url split"},
 		{"one target of a split", split, `"url":"b"`, "reaches_some url split"},
 		{"a split that ends", split, `"url":"b","split":null`, ""},
-		{"a split that moves", split, newURL + `,"split":{"targets":[{"url":"new","weight":1},{"url":"c","weight":1}]}`, ""},
 		{
-			"half a split that moves", split, newURL + `,"split":{"targets":[{"url":"new","weight":1},{"url":"b","weight":1}]}`,
+			"a split that moves", split,
+			newURL + `,"split":{"targets":[{"url":"new","weight":1},{"url":"c","weight":1}]}`, "",
+		},
+		{
+			"half a split that moves", split,
+			newURL + `,"split":{"targets":[{"url":"new","weight":1},{"url":"b","weight":1}]}`,
 			"reaches_some url split",
 		},
 		{
