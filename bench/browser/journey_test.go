@@ -34,6 +34,7 @@ func TestBrowser(t *testing.T) {
 		{"split winner", phone.in("zh"), splitWinner},
 		{"branches", desk, branches},
 		{"branches", phone.in("zh"), branches},
+		{"rare steps", desk, rareSteps},
 		{"example", desk, exampleShop},
 		{"example", phone.in("zh"), exampleShop},
 		{"read only", desk, readOnly},

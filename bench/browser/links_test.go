@@ -162,13 +162,13 @@ func numbers(_ *testing.T, s *system, p *page) {
 	p.sees("Show as a table|看表格")
 	p.holds("numbers-" + p.name)
 	p.press("Live|实时")
-	p.sees("Visits as they happen|正在发生的访问")
+	p.sees("Clicks as they happen|正在发生的访问")
 	p.misses(slug)
 	s.visit(s.Edge+"/"+slug, wechat)
 	p.sees(slug + " WeChat|" + slug + " 微信")
 	p.holds("numbers-live-" + p.name)
 	p.press("Yesterday|昨天")
-	p.sees("No visitors yet|还没有人来过")
+	p.sees("No clicks|没有访问")
 }
 
 // readOnly signs in with a read-only token after an administrator signed out in the same browser: the

@@ -1,7 +1,9 @@
 package browser_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 )
@@ -96,4 +98,43 @@ func exampleShop(_ *testing.T, _ *system, p *page) {
 	p.sees("Everything in it is deleted|示例里的所有内容都会删除")
 	p.submit()
 	p.await("the real console", `!!document.querySelector('main') && !document.querySelector('.example')`)
+}
+
+// rareSteps presses the buttons of the steps that take days to arise. The line adds them to the results.
+func rareSteps(t *testing.T, s *system, p *page) {
+	s.ask("POST", "/v1/links?wait=edges", `{"slug":"tea","title":"Tea","url":"https://shop.example.com/gone"}`)
+	s.ask("PUT", "/v1/campaigns/tea", `{"links":["127.0.0.1/tea"]}`)
+	results := s.ask("GET", "/v1/results?saved=tea", "")
+	results["steps"] = json.RawMessage(`[
+		{"kind":"dead","domain":"127.0.0.1","slug":"tea","title":"Tea","since":"2026-01-02"},
+		{"kind":"refused","domain":"127.0.0.1","slug":"tea","title":"Tea","visits":20},
+		{"kind":"silent","domain":"127.0.0.1","platform":"wechat","since":"2026-01-02"}]`)
+	body, err := json.Marshal(results)
+	if err != nil {
+		t.Fatal(err)
+	}
+	line := newLine(t, s.API)
+	line.meddle(func(w http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path != "/v1/results" {
+			return false
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(body) // The browser may have left the page.
+		return true
+	})
+	p = open(p.ctx, t, line.address, p.look)
+	p.signIn(token)
+	p.goTo("/results/tea")
+	p.press("Export|导出")
+	if table := p.saves("Table of links|各短链的数据"); !strings.Contains(table, "(UTC), as of") {
+		t.Errorf("the table does not say its period: %s", table)
+	}
+	p.press("See what visitors get|看访客看到什么")
+	p.await("what visitors get", `document.querySelector('dialog[open]')?.innerText.includes('shop.example.com')`)
+	p.goTo("/results/tea")
+	p.press("See the links|看这些短链")
+	p.await("the domain's links", `location.pathname + location.search === '/links?domain=127.0.0.1'`)
+	p.goTo("/results/tea")
+	p.press("Change destination|换网址")
+	p.await("the destination's field", `document.activeElement.value === 'https://shop.example.com/gone'`)
 }

@@ -219,6 +219,9 @@ func linkVersion(l *statepb.Link) uint32 {
 // deliveryVersion is the cluster version required by a delivery's event, which may contain groups.
 func deliveryVersion(op *statepb.Operation) uint32 {
 	event := op.GetNoteDelivery().GetDelivery().GetEvent()
+	if event.GetMailTo()+event.GetCampaign() != "" {
+		return RecipientsVersion
+	}
 	if len(event.GetAll()) > 0 || slices.ContainsFunc(event.GetLinks(), func(l *statepb.EventLink) bool { return l.GetId() != 0 || l.GetText()+l.GetChinese() != "" }) {
 		return eventLogVersion
 	}
