@@ -1,4 +1,5 @@
 <script lang="ts">
+	import { tick } from 'svelte';
 	import { api, type Schemas } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
 	import { settle } from '../../api/settle';
@@ -104,6 +105,12 @@
 
 	function showAll() {
 		route.push(Object.fromEntries(properties.map((by) => [by, ''])));
+	}
+
+	async function chooseRecipients() {
+		dialog = undefined;
+		await tick(); // A dialog that opens before the report has closed would close with it.
+		onrecipients?.();
 	}
 
 	function changed() {
@@ -240,16 +247,7 @@
 	<p class="soft">{w().reportHelp}</p>
 	<pre>{results?.report}</pre>
 	{#if onrecipients}
-		<div>
-			<Button
-				onclick={() => {
-					dialog = undefined;
-					onrecipients();
-				}}
-			>
-				{w().weekly}
-			</Button>
-		</div>
+		<div><Button onclick={chooseRecipients}>{w().weekly}</Button></div>
 	{/if}
 	{#snippet actions()}
 		<Button kind="bare" onclick={() => (dialog = undefined)}>{common().close}</Button>

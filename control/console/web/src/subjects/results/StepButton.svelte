@@ -113,6 +113,7 @@
 {#if shown && step.kind === 'refused'}
 	<Dialog open wide title={shown.title || shown.slug} onclose={close}>
 		<Lazy load={() => import('../visitor/VisitorViews.svelte')} link={shown} />
+		{#snippet actions()}<Button onclick={close}>{common().close}</Button>{/snippet}
 	</Dialog>
 {:else if shown && step.branch}
 	<Lazy
