@@ -37,7 +37,16 @@ func TestClusterExample(t *testing.T) {
 		return answer.Header, b.String()
 	}
 	begun, _ := get("POST", "/v1/example")
-	for path, want := range map[string]string{"/v1/links?q=spring": "Spring tea is here", "/v1/results?saved=spring": `"utm_source","values":[{"value":"wechat"`, "/v1/results?saved=branches": "“Riverside” did best", "/v1/weeks": "Live show", "/v1/live-codes": "Riverside 1", "/v1/stats/top?by=source": "Harbour 1", "/v1/results?os=android&days=50": `"coverage":1,`} {
+	for path, want := range map[string]string{
+		"/v1/links?q=spring":             "Spring tea is here",
+		"/v1/results?saved=spring":       `"utm_source","values":[{"value":"wechat"`,
+		"/v1/results?saved=branches":     "“Riverside” did best",
+		"/v1/weeks":                      "Live show",
+		"/v1/live-codes":                 "Riverside 1",
+		"/v1/stats/top?by=source":        "Harbour 1",
+		"/v1/stats/top?by=utm_medium":    `"values":[{"value":"social"`,
+		"/v1/results?os=android&days=50": `"coverage":1,`,
+	} {
 		if head, body := get("GET", path); head.Get("Suodi-Example") == "" || !strings.Contains(body, want) {
 			t.Errorf("%s of the example lacks %q:\n%s", path, want, body)
 		}
@@ -45,7 +54,8 @@ func TestClusterExample(t *testing.T) {
 	if own := ask(t, s, "GET", "/v1/links", "", http.StatusOK); strings.Contains(own, "tea") {
 		t.Errorf("the node's own links: %s", own)
 	}
-	invitation, err := browser.Post(s.APIURL()+"/v1/invitations", "application/json", strings.NewReader(`{"role":"viewer"}`))
+	viewer := strings.NewReader(`{"role":"viewer"}`)
+	invitation, err := browser.Post(s.APIURL()+"/v1/invitations", "application/json", viewer)
 	if err != nil || invitation.Body.Close() != nil || invitation.StatusCode != http.StatusConflict {
 		t.Errorf("an invitation that nobody could use: %v, %v", invitation, err)
 	}

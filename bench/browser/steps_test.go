@@ -13,13 +13,15 @@ func splitWinner(t *testing.T, s *system, p *page) {
 	const path, a, b = "/v1/links/127.0.0.1/ab", "https://shop.example.com/a", "https://shop.example.com/b"
 	s.ask("POST", "/v1/links", `{"slug":"plain","url":"https://shop.example.com/","tags":["sale"]}`)
 	s.ask("POST", "/v1/links?wait=edges", fmt.Sprintf(`{"slug":"ab","title":"Sale","url":%q,"tags":["sale"],
-		"click_parameter":"sclid","split":{"sticky":"cookie","targets":[{"url":%[1]q,"weight":1},{"url":%q,"weight":1}]}}`, a, b))
+		"click_parameter":"sclid","split":{"sticky":"cookie",
+		"targets":[{"url":%[1]q,"weight":1},{"url":%q,"weight":1}]}}`, a, b))
 	s.ask("PUT", "/v1/campaigns/sale", `{"tag":"sale","goal":"orders","target":1000}`)
 	s.ask("PUT", "/v1/webhooks/team", `{"url":"https://hooks.example.com/","events":["none"],"paused":true}`)
 	for i := range 80 {
 		destination := s.visit(s.Edge+"/ab", fmt.Sprint(people, " ", i))
 		if _, id, _ := strings.Cut(destination, "sclid="); strings.Contains(destination, b) {
-			s.ask("POST", "/v1/conversions", fmt.Sprintf(`{"click":%q,"order":"%d","value":10,"currency":"EUR"}`, id, i))
+			order := fmt.Sprintf(`{"click":%q,"order":"%d","value":10,"currency":"EUR"}`, id, i)
+			s.ask("POST", "/v1/conversions", order)
 		}
 	}
 	p.signIn(token)
@@ -47,7 +49,8 @@ func splitWinner(t *testing.T, s *system, p *page) {
 	p.holds("recipients-" + p.name)
 	p.submit()
 	p.sees("Recipients saved|接收人已保存")
-	if got := string(s.send("GET", "/v1/campaigns/sale/recipients", "")); !strings.Contains(got, `"webhooks":["team"]`) {
+	got := string(s.send("GET", "/v1/campaigns/sale/recipients", ""))
+	if !strings.Contains(got, `"webhooks":["team"]`) {
 		t.Errorf("the recipients: %s", got)
 	}
 }
@@ -130,7 +133,7 @@ func rareSteps(t *testing.T, s *system, p *page) {
 		t.Errorf("the table does not say its period: %s", table)
 	}
 	p.press("See what visitors get|看访客看到什么")
-	p.await("what visitors get", `document.querySelector('dialog[open]')?.innerText.includes('shop.example.com')`)
+	p.await("what visitors get", `document.querySelector('dialog[open]')?.innerText.includes('opens the page')`)
 	p.goTo("/results/tea")
 	p.press("See the links|看这些短链")
 	p.await("the domain's links", `location.pathname + location.search === '/links?domain=127.0.0.1'`)

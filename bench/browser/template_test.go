@@ -28,6 +28,7 @@ func templates(t *testing.T, s *system, p *page) {
 	p.holds("template-made-" + p.name)
 	p.await("only answers about the shop, remembered", `Object.keys(JSON.parse(localStorage.getItem('template answers'))).join(' ') === '店名叫什么？ 群在哪个应用里？'`)
 
+	s.ask("PATCH", "/v1/campaigns/fuli", `{"goal":"clicks","target":500}`) // The shipped template sets no goal.
 	p.goTo("/new/templates")
 	p.press("做成模板")
 	p.click("the group", `document.querySelector('[value$="/fuli"]')`)

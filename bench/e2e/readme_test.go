@@ -45,6 +45,7 @@ var differs = []struct {
 	{regexp.MustCompile(`(feed|Raft|edge admin http://)( ?)127\.0\.0\.1:\d+`), "$1${2}ADDRESS"},
 	{regexp.MustCompile(`SUODI_ADDR=\S+ `), ""}, // printed when the address is not the default
 	{regexp.MustCompile(`in \d+\.\d s`), "in SOME s"},
+	{regexp.MustCompile(`\d{4}-\d\d-\d\d to \d{4}-\d\d-\d\d \(\S+\)`), "PERIOD"},
 }
 
 func alike(s string) string {

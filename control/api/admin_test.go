@@ -354,7 +354,8 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/links/values": "get", "/v1/stats/visits": "get", "/v1/stats/clicks": "get", "/v1/stats/totals": "get", "/v1/stats/series": "get", "/v1/stats/top": "get", "/v1/filters/{name}/check": "post",
 		"/v1/fleet/events": "get", "/v1/ownerships": "get", "/v1/ownerships/{owner}": "patch",
 		"/v1/campaigns/{name}/recipients": "get put",
-		"/v1/audit":                       "get", "/v1/audit/verify": "get", "/v1/audit/export": "get", "/v1/audit/retention": "get put", "/v1/fleet": "get", "/v1/fleet/{id}": "delete",
+
+		"/v1/audit": "get", "/v1/audit/verify": "get", "/v1/audit/export": "get", "/v1/audit/retention": "get put", "/v1/fleet": "get", "/v1/fleet/{id}": "delete",
 	} {
 		if !strings.Contains(docs, path) {
 			t.Errorf("/docs lacks %s", path)

@@ -223,7 +223,8 @@ func testResultsOfRefused(t *testing.T) {
 	n.count(visit{domain: "go.example.com", slug: "a", people: 9, bots: 50, status: "403"})
 	results().is("[]", "steps")
 	n.count(visit{domain: "go.example.com", slug: "a", people: 53, status: "403"})
-	if report := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").is("a", "steps", 0, "slug").get("report"); !strings.Contains(fmt.Sprint(report), "62 clicks were refused") {
+	refused := results().is("refused", "steps", 0, "kind").is(62, "steps", 0, "visits").is("a", "steps", 0, "slug")
+	if report := refused.get("report"); !strings.Contains(fmt.Sprint(report), "62 clicks were refused") {
 		t.Errorf("the report: %s", report)
 	}
 	n.do("PATCH", "/v1/links/go.example.com/c", `{"allow":["ios"]}`).want(200)

@@ -27,7 +27,7 @@ func (c *Campaign) HasChosen(w *Webhook) bool {
 	})
 }
 
-// MayChoose reports whether a webhook is open to a campaign: whoever limited it to other links did not mean it for this.
+// MayChoose reports whether a webhook is open to a campaign: one that is limited to other links is not.
 func (c *Campaign) MayChoose(w *Webhook) bool {
 	sameDomain := w.GetDomain() == "" || w.GetDomain() == c.OnDomain()
 	sameTag := w.GetTag() == "" || w.GetTag() == c.GetTag()

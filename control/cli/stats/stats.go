@@ -94,7 +94,9 @@ comes on two days counts twice.`,
 	flags.IntVar(&q.limit, "limit", q.limit, "maximum `number` of values")
 	flags.StringVar(&q.format, "format", "", "`format` of the output: csv or ndjson")
 	usage.Complete(cmd, "domain", c.CompleteDomains)
-	for name, words := range map[string][]string{"by": groupings, "step": {"minute", "hour", "day", "week", "month", "year"}, "format": {"csv", "ndjson"}} {
+	for name, words := range map[string][]string{
+		"by": groupings, "step": {"minute", "hour", "day", "week", "month", "year"}, "format": {"csv", "ndjson"},
+	} {
 		usage.Complete(cmd, name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
 	}
 	for _, name := range []string{"tag", "campaign", "saved", "from", "to", "days", "limit"} {

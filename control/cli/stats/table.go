@@ -95,7 +95,9 @@ func showSeries(c *command.Line, series *client.ClickSeriesResult) error {
 	}
 	var rows [][]string
 	for _, p := range series.Points {
-		cells := []string{p.At.Format(layout), output.Grouped(p.People), visitorsOf(p), output.Grouped(p.Bots), bar(p.People, most)}
+		cells := []string{
+			p.At.Format(layout), output.Grouped(p.People), visitorsOf(p), output.Grouped(p.Bots), bar(p.People, most),
+		}
 		if short {
 			cells = append(cells[:2], cells[3:]...)
 		}

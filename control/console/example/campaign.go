@@ -61,7 +61,7 @@ func (s Shop) campaignOrders(links []Link, currency string) (*clicks.Batch, []by
 	random, now := newRandom(), s.now()
 	orders, table := &clicks.Batch{}, []byte("order,value,currency,at\n")
 	for ago := range 2 * (campaignDays + 1) {
-		day := now.AddDate(0, 0, -ago)
+		midnight := time.Date(now.Year(), now.Month(), now.Day()-ago, 0, 0, 0, 0, now.Location())
 		perOrder := clicksPerOrder
 		if ago > campaignDays {
 			perOrder = clicksPerOrderBefore
@@ -69,7 +69,7 @@ func (s Shop) campaignOrders(links []Link, currency string) (*clicks.Batch, []by
 		for _, l := range links {
 			for range l.daily/perOrder + random.IntN(2) {
 				click := sampleClick(random, l)
-				clicked := time.Date(day.Year(), day.Month(), day.Day(), click.Hour, random.IntN(30), 0, 0, day.Location())
+				clicked := midnight.Add(time.Duration(60*click.Hour+random.IntN(30)) * time.Minute)
 				ordered := clicked.Add(time.Duration(2+random.IntN(25)) * time.Minute)
 				if click.Values[clicks.Bot] != "" || ordered.After(now) {
 					continue

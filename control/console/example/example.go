@@ -1,6 +1,6 @@
-// Package example is a tea shop: links, campaigns, groups, a week, customers, a partner and the visits of sixty days, to look at
-// before one has any of one's own, and for pictures of the console. It fills a new node through its API and its feed, as
-// people and edges do, and must not know how either stores what it gets.
+// Package example is a tea shop: links, campaigns, groups, a week, customers, a partner and the visits of sixty days,
+// to look at before one has any of one's own, and for pictures of the console. It fills a new node through its API and
+// its feed, as people and edges do, and must not know how either stores what it gets.
 package example
 
 import (
@@ -95,7 +95,9 @@ func (s Shop) Open(ctx context.Context, language string) error {
 // tracked gives the links with a tag what a campaign's links have: order tracking, and UTM parameters.
 func tracked(links []Link, tag string) []Link {
 	channels := []link.UTM{
-		{Source: "newsletter", Medium: "email"}, {Source: "weibo", Medium: "social"}, {Source: "wechat", Medium: "social"},
+		{Source: "newsletter", Medium: "email"},
+		{Source: "weibo", Medium: "social"},
+		{Source: "wechat", Medium: "social"},
 	}
 	count := 0
 	for i := range links {

@@ -169,7 +169,8 @@ func (s *Service) putRecipients(ctx context.Context, in *putRecipientsInput) (*r
 		changed := proto.CloneOf(saved.Campaign)
 		changed.Recipients = recipients
 		changed.Authorship = nil // The state signs it.
-		return &statepb.PutCampaign{Campaign: changed, Expected: feed.FromRevision(saved.Revision), SetsRecipients: true}, nil
+		expected := feed.FromRevision(saved.Revision)
+		return &statepb.PutCampaign{Campaign: changed, Expected: expected, SetsRecipients: true}, nil
 	})
 	if err != nil {
 		return nil, err

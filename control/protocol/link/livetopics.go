@@ -17,7 +17,8 @@ type FormerTopic struct {
 }
 
 func (l *Live) hasTopic(topic string) bool {
-	return topic != "" && slices.ContainsFunc(l.slots(), func(s Slot) bool { return strings.TrimSpace(s.Topic) == topic })
+	hasIt := func(s Slot) bool { return strings.TrimSpace(s.Topic) == topic }
+	return topic != "" && slices.ContainsFunc(l.slots(), hasIt)
 }
 
 // inheritTopics keeps the former names of topics, and adds those that a change gives up: a topic is renamed when no

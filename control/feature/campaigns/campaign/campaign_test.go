@@ -67,8 +67,9 @@ func TestText(t *testing.T) {
 	r := &campaign.Results{
 		Title: "春茶上新", From: "2026-03-15", To: "2026-03-21", Goal: &campaign.Goal{Of: "orders", Target: 1500, Reached: 1142, Expected: 1700, On: "2026-03-28"},
 		Days: make([]campaign.Day, 7), Now: campaign.Sum{People: 12480, Orders: 412, Values: []campaign.Value{{Currency: "CNY", Amount: 36250}}},
-		Before: campaign.Sum{People: 10576}, Links: []campaign.Place{{Title: "地铁站北口", Sum: campaign.Sum{Orders: 140}}, {Title: "福利群 3", State: "live"}},
-		Steps: []campaign.Step{{Kind: "unseen", Title: "政务大厅", LinkKind: "poster"}},
+		Before: campaign.Sum{People: 10576},
+		Links:  []campaign.Place{link("地铁站北口", "link", 0, 140), link("福利群 3", "link", 0, 0)},
+		Steps:  []campaign.Step{{Kind: "unseen", Title: "政务大厅", LinkKind: "poster"}},
 	}
 	for chinese, want := range map[bool]string{
 		true: `【春茶上新】3月15日至21日
@@ -100,7 +101,8 @@ More: https://go.example/r`,
 	}
 	few := &campaign.Results{Now: campaign.Sum{People: 100, Orders: 1}, Links: []campaign.Place{{Title: "shop", Sum: campaign.Sum{Orders: 1, People: 21}}, {Title: "station", Sum: campaign.Sum{People: 79}}}}
 	few.Now.Unconfirmed = 1
-	if got := few.Text(false, ""); !strings.Contains(got, "“station” did best, with 79 clicks") || !strings.Contains(got, "1 order (not confirmed by the shop)") {
+	if got := few.Text(false, ""); !strings.Contains(got, "“station” did best, with 79 clicks") ||
+		!strings.Contains(got, "1 order (not confirmed by the shop)") {
 		t.Errorf("of few orders: %s", got)
 	}
 	even := &campaign.Results{Now: campaign.Sum{People: 932, Orders: 162}, Goal: &campaign.Goal{Of: "orders", Target: 200, Reached: 162}}

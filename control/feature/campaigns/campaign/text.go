@@ -15,7 +15,8 @@ import (
 func (r *Results) Text(chinese bool, more string) string {
 	w := newWords(chinese)
 	head := strings.Join(append([]string{w.head(r)}, r.Limits(chinese)...), "\n")
-	parts := []string{head, w.join([]string{w.clicks(r), w.orders(r), w.refunds(r)}), w.ranking(r), w.goal(r), w.next(r)}
+	totals := w.join([]string{w.clicks(r), w.orders(r), w.refunds(r)})
+	parts := []string{head, totals, w.ranking(r), w.goal(r), w.next(r)}
 	if more != "" {
 		parts = append(parts, w.say("详细数据 %s", "More: %s", more))
 	}
@@ -232,18 +233,22 @@ func (w words) progress(r *Results) string {
 		return w.say("活动 %s才开始，以上数据不计入活动。", "The campaign starts on %s, so none of this counts yet.", w.day(r.Starts))
 	case g == nil:
 		return ""
-	case g.Reached == g.Target:
-		return w.say("目标 %s已经达成。", "The goal of %s has been reached.", w.amount(g.Of, g.Target))
-	case g.Reached > g.Target:
-		return w.say("目标 %s已经达成，一共 %s。", "The goal of %s has been reached: %s in total.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached))
-	case g.Over:
-		return w.say("目标 %[1]s，最后做到 %[2]s。", "The goal was %[1]s; we got %[3]d.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached), g.Reached)
-	case g.Reached == 0:
-		return w.say("目标 %s，现在还是 0。", "The goal is %s; there are none yet.", w.amount(g.Of, g.Target))
 	}
-	so := w.say("目标 %[1]s，已经做到 %[2]s。", "So far, we have %[3]d of the %[1]s we want.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached), g.Reached)
+	target, reached := w.amount(g.Of, g.Target), w.amount(g.Of, g.Reached)
+	switch {
+	case g.Reached == g.Target:
+		return w.say("目标 %s已经达成。", "The goal of %s has been reached.", target)
+	case g.Reached > g.Target:
+		return w.say("目标 %s已经达成，一共 %s。", "The goal of %s has been reached: %s in total.", target, reached)
+	case g.Over:
+		return w.say("目标 %[1]s，最后做到 %[2]s。", "The goal was %[1]s; we got %[3]d.", target, reached, g.Reached)
+	case g.Reached == 0:
+		return w.say("目标 %s，现在还是 0。", "The goal is %s; there are none yet.", target)
+	}
+	so := w.say("目标 %[1]s，已经做到 %[2]s。", "So far, we have %[3]d of the %[1]s we want.", target, reached, g.Reached)
 	if g.Of == "orders" && g.Reached == r.Now.Orders || g.Of == "clicks" && g.Reached == r.Now.People { // said before
-		so = w.say("离目标 %[1]s还差 %[2]s。", "Our goal is %[1]s: %[3]d to go.", w.amount(g.Of, g.Target), w.amount(g.Of, g.Target-g.Reached), g.Target-g.Reached)
+		left := g.Target - g.Reached
+		so = w.say("离目标 %[1]s还差 %[2]s。", "Our goal is %[1]s: %[3]d to go.", target, w.amount(g.Of, left), left)
 	}
 	switch {
 	case g.Expected == 0: // it is too early to say

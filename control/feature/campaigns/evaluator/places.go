@@ -95,7 +95,8 @@ func newPlace(key link.Key, l *link.Link, now time.Time) (*place, error) {
 	p.Kind = kindOf(l)
 	p.State = stateOf(l, now)
 	p.LacksClickID = l.ClickParameter == "" && l.Live == nil
-	p.IsPartners = slices.ContainsFunc(l.Tags, func(tag string) bool { return strings.HasPrefix(tag, state.PartnerTag) })
+	namesPartner := func(tag string) bool { return strings.HasPrefix(tag, state.PartnerTag) }
+	p.IsPartners = slices.ContainsFunc(l.Tags, namesPartner)
 	if p.State == stateSoon {
 		p.Opens = l.NotBefore
 	}

@@ -77,7 +77,8 @@ func (e *evaluation) listPosters(ctx context.Context) error {
 
 // liveCodes returns the places that are live codes, by name.
 func (e *evaluation) liveCodes() []*place {
-	codes := slices.DeleteFunc(slices.Collect(maps.Values(e.places)), func(p *place) bool { return p.Kind != kindGroup })
+	codes := slices.Collect(maps.Values(e.places))
+	codes = slices.DeleteFunc(codes, func(p *place) bool { return p.Kind != kindGroup })
 	slices.SortFunc(codes, func(a, b *place) int { return strings.Compare(a.Domain+a.Slug, b.Domain+b.Slug) })
 	return codes
 }
