@@ -13,7 +13,7 @@
 		en: {
 			opening: 'Opening the example, a fictional tea shop. This takes a few seconds …',
 			ask: 'End the example?',
-			how: 'Everything in it is deleted, also what you have made or changed there. Your real links are not affected.',
+			how: 'Everything in it is deleted, also what you have made there. Your real links are not affected.',
 		},
 		zh: {
 			opening: '正在打开示例：一家虚构的茶馆，需要几秒钟……',
