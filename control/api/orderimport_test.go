@@ -32,10 +32,12 @@ func TestOrderPreview(t *testing.T) {
 	n := open(t)
 	const rows = "1,DAY,V1,100,,交易完成,\n2,DAY,V2,50,20,交易完成,nobody\n3,DAY,V3,9,,待付款,\n4,DAY,V4,7,,待核销,\n合计,,,166,,,\n"
 	preview := n.table("?dry_run=true", rows).want(200).is(true, "dry_run").is(nil, "import")
-	preview.is(2, "orders").is(130, "sums", 0, "amount").is("CNY", "sums", 0, "currency").is(3, "left_out").is(1, "wrong")
+	preview.is(2, "orders").is(130, "sums", 0, "amount").is("CNY", "sums", 0, "currency")
+	preview.is(3, "left_out").is(1, "wrong")
 	preview.is("unpaid", "skipped", 0, "reason").is(5, "skipped", 1, "rows", 0).is("total", "skipped", 2, "reason")
 	preview.is("待核销", "unknown_states", 0, "text").is("nobody", "unknown_partners", 0, "text")
-	preview.is(time.Now().AddDate(0, 0, -20).UTC().Format(time.DateOnly), "first_day").is("partner", "columns", 6, "field")
+	preview.is(time.Now().AddDate(0, 0, -20).UTC().Format(time.DateOnly), "first_day")
+	preview.is("partner", "columns", 6, "field")
 	n.sold(0, nil, 0)
 	n.do("GET", "/v1/conversions/imports", "").want(200).is("[]", "imports")
 
@@ -45,7 +47,8 @@ func TestOrderPreview(t *testing.T) {
 	n.sold(3, 157, 3)
 	n.table("?dry_run=true", "1,DAY,V1,99,,交易完成,\n").want(200).is(0, "new").is(1, "differing")
 	listed := n.do("GET", "/v1/conversions/imports", "").want(200)
-	listed.is("a.csv", "imports", 0, "file").is("imported", "imports", 0, "status").is(157, "imports", 0, "sums", 0, "amount")
+	listed.is("a.csv", "imports", 0, "file").is("imported", "imports", 0, "status")
+	listed.is(157, "imports", 0, "sums", 0, "amount")
 }
 
 // The same file twice, and next month's, which overlaps it, are undone one after the other.

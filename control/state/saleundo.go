@@ -53,7 +53,8 @@ func (a *applier) revertOrders(op *statepb.RevertOrders) (*statepb.Outcome, erro
 	if err != nil {
 		return nil, err
 	}
-	if record.GetStatus() == statepb.OrderImport_STATUS_UNSPECIFIED || !slices.Equal(record.GetDomains(), op.GetDomains()) {
+	inForce := record.GetStatus() == statepb.OrderImport_STATUS_UNSPECIFIED
+	if inForce || !slices.Equal(record.GetDomains(), op.GetDomains()) {
 		return missingImport(op.GetId()), nil
 	}
 	entries, err := a.journalOf(record.GetId())

@@ -78,7 +78,8 @@ func describeSkipped(r *client.ImportConversionsResult) (lines []string) {
 			rows = append(rows, "…")
 		}
 		reason := cmp.Or(reasons[skipped.Reason], skipped.Reason)
-		lines = append(lines, fmt.Sprintf("%8s  %s: line %s", output.Grouped(skipped.Count), reason, strings.Join(rows, ", ")))
+		count := output.Grouped(skipped.Count)
+		lines = append(lines, fmt.Sprintf("%8s  %s: line %s", count, reason, strings.Join(rows, ", ")))
 		if skipped.Detail != "" {
 			lines = append(lines, "          "+skipped.Detail)
 		}

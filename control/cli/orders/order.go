@@ -62,7 +62,8 @@ func undoCommand(c *command.Line) *cobra.Command {
 			if err != nil || c.JSON {
 				return c.WriteUnless(err, got)
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Import %d is undone: %s deleted, %s restored, %s kept because reported again since.\n",
+			_, err = fmt.Fprintf(cmd.OutOrStdout(),
+				"Import %d is undone: %s deleted, %s restored, %s kept because reported again since.\n",
 				id, output.Count(undone.Removed, "order"), output.Grouped(undone.Restored), output.Grouped(undone.Kept))
 			return err
 		},

@@ -105,7 +105,8 @@ func numbersIn(text string) (numbers []string) {
 		return nil
 	}
 	const identityCardDigits = 17 // before its last character, which may be an X
-	for _, at := range slices.Concat(spacedNumber.FindAllStringIndex(text, -1), longNumber.FindAllStringIndex(text, -1)) {
+	places := slices.Concat(spacedNumber.FindAllStringIndex(text, -1), longNumber.FindAllStringIndex(text, -1))
+	for _, at := range places {
 		number := dialled.ReplaceAllString(notDigit.ReplaceAllString(text[at[0]:at[1]], ""), "+$1")
 		if len(number) == identityCardDigits && number[0] != '+' && checkLetter.MatchString(text[at[1]:]) {
 			number += "x"

@@ -68,7 +68,9 @@ func (r *redacted) addRows(cells *exchange.Cells, header *client.ImportConversio
 }
 
 // redact returns a row without the cells that are not read, and with ids for people.
-func redact(row exchange.CellRow, columns []client.OrderColumn, label *regexp.Regexp, people *hasher) ([]string, error) {
+func redact(
+	row exchange.CellRow, columns []client.OrderColumn, label *regexp.Regexp, people *hasher,
+) ([]string, error) {
 	kept := make([]string, len(columns))
 	beyond := row.Cells[min(len(row.Cells), len(columns)):]
 	if row.Err != nil || strings.TrimSpace(strings.Join(beyond, "")) != "" {

@@ -300,8 +300,10 @@ func (l *layout) key(field Field) string {
 
 // isOwn reports whether the table has the API's own columns, where a missing amount or time is what it is in the API.
 func (l *layout) isOwn() bool {
-	isFieldOrMissing := func(field Field) bool { return !l.has(field) || strings.EqualFold(l.name(field), string(field)) }
-	return l.has(OrderField) && isFieldOrMissing(OrderField) && isFieldOrMissing(ValueField) && isFieldOrMissing(DateField)
+	isOwnOrMissing := func(field Field) bool {
+		return !l.has(field) || strings.EqualFold(l.name(field), string(field))
+	}
+	return l.has(OrderField) && isOwnOrMissing(OrderField) && isOwnOrMissing(ValueField) && isOwnOrMissing(DateField)
 }
 
 var errWideRow = errors.New("has more cells than the header; put amounts such as 1,234.50 in quotes")
@@ -359,5 +361,6 @@ func (l *layout) texts(rows []*row, field Field) (texts []string) {
 
 // repeatsHeader reports whether a row is the header again, as in tables that were joined.
 func (l *layout) repeatsHeader(r *row) bool {
-	return l.has(OrderField) && l.cell(r, OrderField) == l.name(OrderField) && l.cell(r, ValueField) == l.name(ValueField)
+	hasName := func(field Field) bool { return l.cell(r, field) == l.name(field) }
+	return l.has(OrderField) && hasName(OrderField) && hasName(ValueField)
 }

@@ -99,25 +99,29 @@ var (
 			name:   "Shopify",
 			header: "Name,Email,Financial Status,Fulfillment Status,Currency,Subtotal,Total,Created at,Lineitem name,Billing Name,Refunded Amount",
 			cells:  "#number,mail,state,other,currency,decoy,value,at,item,other,refund",
-			styles: []rowStyle{firstRowOnly}, states: [fates]string{"paid", "partially_refunded", "refunded", "pending", "voided"},
+			styles: []rowStyle{firstRowOnly},
+			states: [fates]string{"paid", "partially_refunded", "refunded", "pending", "voided"},
 		},
 		{
 			name:   "WooCommerce",
 			header: "Order Number,Order Status,Order Date,State Code (Billing),Order Shipping Amount,Order Refund Amount,Order Total Amount,Currency,Item Name",
 			cells:  "number,state,at,other,decoy,refund,value,currency,item",
-			styles: []rowStyle{oneRow, repeatedRows}, states: [fates]string{"Completed", "wc-processing", "Refunded", "On hold", "Cancelled"},
+			styles: []rowStyle{oneRow, repeatedRows},
+			states: [fates]string{"Completed", "wc-processing", "Refunded", "On hold", "Cancelled"},
 		},
 		{
 			name:   "Stripe",
 			header: "id,Created date (UTC),Amount,Amount Refunded,Currency,Converted Amount,Fee,Status,Customer Email",
 			cells:  "number,at,value,refund,currency,decoy,decoy,state,mail",
-			styles: []rowStyle{oneRow}, states: [fates]string{"Paid", "Partially refunded", "Refunded", "Failed", "canceled"},
+			styles: []rowStyle{oneRow},
+			states: [fates]string{"Paid", "Partially refunded", "Refunded", "Failed", "canceled"},
 		},
 		{
 			name:   "Youzan",
 			header: "订单号,订单状态,订单创建时间,商品金额合计,订单实付金额,币种,商品名称,收货人,订单退款状态,订单已退款金额",
 			cells:  "number,state,at,decoy,value,currency,item,other,refundState,refund",
-			styles: []rowStyle{oneRow, repeatedRows}, states: chineseStates, refundStates: afterSales,
+			styles: []rowStyle{oneRow, repeatedRows},
+			states: chineseStates, refundStates: afterSales,
 		},
 		{
 			name:   "Taobao",
@@ -130,7 +134,8 @@ var (
 			name:   "a till",
 			header: "序号,单号,下单时间,商品名称,实付金额,货币,订单状态,售后状态,退款金额",
 			cells:  "line,number,at,item,value,currency,state,refundState,refund",
-			styles: []rowStyle{oneRow, repeatedRows, firstRowOnly, itemRows, mergedRows}, states: chineseStates, refundStates: afterSales,
+			styles: []rowStyle{oneRow, repeatedRows, firstRowOnly, itemRows, mergedRows},
+			states: chineseStates, refundStates: afterSales,
 		},
 		{
 			name:   "a German shop",
@@ -161,16 +166,19 @@ type spelling struct {
 }
 
 func randomSpelling(random *rand.Rand) spelling {
-	marks := pick(random, [2]string{".", ""}, [2]string{".", ","}, [2]string{",", "."}, [2]string{",", "\u00a0"}, [2]string{".", "'"})
+	marks := pick(random, [2]string{".", ""}, [2]string{".", ","}, [2]string{",", "."},
+		[2]string{",", "\u00a0"}, [2]string{".", "'"})
 	layout := pick(random, shopLayouts...)
 	return spelling{
 		layout: layout,
 		style:  pick(random, layout.styles...),
 		money: pick(random, denomination{"EUR", "€", 2}, denomination{"CNY", "¥", 2}, denomination{"USD", "$", 2},
-			denomination{"JPY", "¥", 0}, denomination{"CLP", "$", 0}, denomination{"KWD", "KD", 3}, denomination{"DKK", "kr.", 2}),
+			denomination{"JPY", "¥", 0}, denomination{"CLP", "$", 0},
+			denomination{"KWD", "KD", 3}, denomination{"DKK", "kr.", 2}),
 		decimal: marks[0], thousands: marks[1],
 		amountFormat: pick(random, "%[1]s", "%[1]s", "%[2]s%[1]s", "%[1]s %[2]s"),
-		dateLayout: pick(random, time.DateTime, time.RFC3339, time.DateOnly, "2006/1/2 15:04", "02.01.2006 15:04", "1/2/2006 3:04 PM",
+		dateLayout: pick(random, time.DateTime, time.RFC3339, time.DateOnly, "2006/1/2 15:04",
+			"02.01.2006 15:04", "1/2/2006 3:04 PM",
 			"02/01/2006", "Jan 2, 2006", "2006年1月2日 15:04", "2006-01-02 15:04:05 -0700"),
 		title:     pick(random, "", "", "Orders, November 2026", "订单明细"),
 		total:     pick(random, "none", "none", "合计", "Total", "Summe:", ""),

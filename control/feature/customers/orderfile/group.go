@@ -20,7 +20,8 @@ const (
 
 // TotalLabel matches, regardless of case, a cell that calls its row a total. It means the same in JavaScript.
 const TotalLabel = `^(?:(?:grand |sub-?)?totals?|totale|sum|summary|(?:gesamt|zwischen)?summe|gesamt|insgesamt|` +
-	`(?:本页|本月|本日|当日|当月|\d+月)?(?:合 *计|总 *计|小 *计|汇总|共计|总和|合計|總計))(?:$|[:：(（]| +[\d(（])|^(?:共|合计|总计) *\d+ *[单笔条]`
+	`(?:本页|本月|本日|当日|当月|\d+月)?(?:合 *计|总 *计|小 *计|汇总|共计|总和|合計|總計))` +
+	`(?:$|[:：(（]| +[\d(（])|^(?:共|合计|总计) *\d+ *[单笔条]`
 
 var totalLabel = regexp.MustCompile(`(?i)` + TotalLabel)
 

@@ -282,7 +282,7 @@ func unclearRefund(e entry) *Skip {
 
 var hashed = regexp.MustCompile(`^[\da-f]{64}$`)
 
-// customerOf returns the id of an order's customer. It is anonymous if its cells have something else, which is not kept.
+// customerOf returns the id of an order's customer. It is anonymous if its cells have something else.
 func (r *reader) customerOf(rows []*row) (id string, anonymous bool) {
 	for _, place := range r.layout.places[CustomerField] {
 		i := slices.IndexFunc(rows, func(row *row) bool { return row.cells[place] != "" })

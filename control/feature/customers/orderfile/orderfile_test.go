@@ -64,6 +64,9 @@ func TestTables(t *testing.T) {
 		"unknown states":    {"order,value,status\na,1,paid\nb,2,Zugestellt?\nc,3,\n", "a 1, 3:unknown_state, 4:unknown_state"},
 		"a part refunded":   {"order,value,status\na,10,partially_refunded\n", "2:unclear_refund"},
 		"a closed refund":   {"order,value,退款状态\na,10,退款关闭\nb,10,退款成功\nc,10,已完成\n", "a 10, b 0, 4:unknown_state"},
+		"a time of cancelling": {
+			"order,value,Cancelled at\na,1,0000-00-00 00:00:00\nb,2," + day + "\n", "a 1, b cancelled",
+		},
 		"an item refunded": {
 			"订单号,日期,商品实付金额,售后状态\na," + day + ",20,退款成功\na," + day + ",5,无售后\n", "a 5 CNY",
 		},

@@ -1,6 +1,9 @@
 package orderfile
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // State is what the state of an order, or of an item, means for its money.
 type State uint8
@@ -39,7 +42,8 @@ var orderStates = []stateWords{
 		`delivered|dispatched|(交易|支付|付款|订单)(成功|完成)|已(完成|付款|支付|发货|收货|签收|成交|结算|核销|提货|送达|评价)|`+
 		`待(发货|收货|评价|提货|自提)|部分发货|配送中|完成|成功|等待(商家|卖家)发货|等待买家(确认)?收货|(商家|卖家)已发货|买家已付款|`+
 		`买家已付款等待卖家发货|卖家已发货等待买家确认(收货)?|卖家部分发货|`+
-		`bezahlt|abgeschlossen|inbearbeitung|versandt|versendet|payée?|terminée?|pagado|completado|`+pendingRefundWords),
+		`bezahlt|abgeschlossen|inbearbeitung|versandt|versendet|payée?|terminée?|pagado|completado|`+
+		``+pendingRefundWords),
 	wordsOf(statePartlyRefunded, partlyRefundedWords),
 	wordsOf(StateRefunded, refundedWords),
 	wordsOf(StateUnpaid, `(wc)?(pending(payment)?|onhold|failed|(checkout)?draft)|unpaid|notpaid|awaitingpayment|`+
@@ -52,7 +56,8 @@ var orderStates = []stateWords{
 
 // refundStates are for columns with the state of a refund, where "completed" means that the money is gone.
 var refundStates = []stateWords{
-	wordsOf(stateUnsaid, `|no(ne|refund|return)?|not(refunded|requested)|na|false|pending|requested|inprogress|rejected|`+
+	wordsOf(stateUnsaid, `|no(ne|refund|return)?|not(refunded|requested)|na|false|pending|requested|`+
+		`inprogress|rejected|`+
 		`declined|failed|cancell?ed|否|无|正常|(无|未|没有)(申请)?(售后|退款|维权)(申请)?|无售后或售后取消|nein|keine|`+pendingRefundWords),
 	wordsOf(statePartlyRefunded, `partial|`+partlyRefundedWords),
 	wordsOf(StateRefunded, `yes|true|full|是|ja|`+refundedWords),
@@ -111,7 +116,8 @@ func (r *reader) statusOf(row *row) status {
 			}
 		}
 	}
-	if !noAmount.MatchString(r.layout.cell(row, CancelledField)) {
+	// For no time, shops also write words, dashes and 0000-00-00.
+	if strings.ContainsAny(r.layout.cell(row, CancelledField), "123456789") {
 		worst.state = StateCancelled
 	}
 	return worst

@@ -24,7 +24,8 @@ var ownAsks = map[string]ownQuestions{
 var (
 	// wholeAddress matches a field that is an address, and addressInText one among words.
 	wholeAddress  = regexp.MustCompile(`^(?:[a-zA-Z][a-zA-Z0-9+.-]*://|mailto:|tel:)\S+$`)
-	addressInText = regexp.MustCompile(`#小程序://[^\s/]+/(?:[^\s/]+/)?\w+|(?:[a-zA-Z][a-zA-Z0-9+]*://|www\.)[!#-'*-;=?-~]*[\w/=]`)
+	addressInText = regexp.MustCompile(`#小程序://[^\s/]+/(?:[^\s/]+/)?\w+|` +
+		`(?:[a-zA-Z][a-zA-Z0-9+]*://|www\.)[!#-'*-;=?-~]*[\w/=]`)
 )
 
 // ownAddress is an address of the maker's, with the title of the first thing that has it.
@@ -80,7 +81,8 @@ func (k *Kit) askForAddresses(links []map[string]any, shortURLs []string) (marks
 		}
 		if names[bare] == "" {
 			names[bare] = fmt.Sprintf("address_%d", len(names)+1)
-			q := Question{Name: names[bare], Ask: k.question(ownAsks[k.Language].address, one.title), Example: one.address}
+			ask := k.question(ownAsks[k.Language].address, one.title)
+			q := Question{Name: names[bare], Ask: ask, Example: one.address}
 			if _, err := link.ParseDestination(one.address, link.DestinationPolicy{}); err == nil {
 				q.Type = "url"
 			}

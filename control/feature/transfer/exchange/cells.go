@@ -137,7 +137,8 @@ func nextCells(rows *framer, separator byte) (CellRow, error) {
 			return CellRow{}, end
 		}
 		if errors.Is(wrong, errTooLong) {
-			return CellRow{}, fmt.Errorf("line %d is longer than %d KiB; shorten it, or close its quotes", line, MaxRecord>>10)
+			return CellRow{}, fmt.Errorf("line %d is longer than %d KiB; shorten it, or close its quotes",
+				line, MaxRecord>>10)
 		}
 		if errors.Is(wrong, errStray) {
 			return CellRow{}, fmt.Errorf("line %d has a quote that is never closed; write a quote inside a quoted field as two quotes", line)
