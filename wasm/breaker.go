@@ -1,6 +1,7 @@
 package wasm
 
 import (
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,6 +26,9 @@ type TripLimits struct {
 	Window   time.Duration // in which they must happen; 0 means 10 s
 	CoolDown time.Duration // until a visit tries it again; 0 means 10 s
 }
+
+// NeverTrip is for hosts that try filters out.
+var NeverTrip = TripLimits{Failures: math.MaxInt32}
 
 func (l TripLimits) withDefaults() TripLimits {
 	if l.Failures == 0 {

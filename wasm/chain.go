@@ -9,6 +9,8 @@ type Chain struct {
 	length int            // places of the chain itself
 	named  map[string]int // places after them
 	needs  abi.Facts
+	// seeingAll has the places of the chain itself of which a version sees all paths.
+	seeingAll []int
 }
 
 // place is a filter with its active versions.
@@ -49,6 +51,26 @@ func (c *Chain) NeedsAt(place int) abi.Facts {
 	}
 	return needs
 }
+
+// SeeingAllPaths returns the places of the chain, without the named filters, for which SeesAllPathsAt is true. The
+// result must not be changed.
+func (c *Chain) SeeingAllPaths() []int { return c.seeingAll }
+
+// SeesAllPathsAt reports whether a version at a place is also to see the visits that find no link.
+func (c *Chain) SeesAllPathsAt(place int) bool {
+	p := &c.places[place]
+	return p.current.filter.seesAllPaths() || p.share > 0 && p.canary.filter.seesAllPaths()
+}
+
+// SeesAllPaths is Chain.SeesAllPathsAt for the version that s.Visit gets.
+func (s *Slot) SeesAllPaths(chain *Chain, place int) bool {
+	return chain.places[place].choose(&s.Visit).filter.seesAllPaths()
+}
+
+func (f *Filter) seesAllPaths() bool { return f.module.Manifest.Paths == abi.AllPaths }
+
+// ParamsAt returns the params of a place of the chain itself.
+func (c *Chain) ParamsAt(place int) []byte { return c.places[place].params }
 
 // Len returns the number of filters that every visit passes.
 func (c *Chain) Len() int { return c.length }

@@ -35,6 +35,9 @@ func (s *Slot) Explain(chain *Chain, place int, params []byte) Explanation {
 	} else {
 		e.Err = s.explain(&e, params)
 	}
+	if e.Err != nil {
+		e.Answer, e.Added = nil, nil
+	}
 	switch {
 	case e.Err == nil:
 	case e.Err == abi.ErrTooLarge: //nolint:errorlint // as Run does
@@ -88,6 +91,11 @@ func (s *Slot) explain(e *Explanation, params []byte) error {
 	e.Took, e.Fuel = time.Since(began), in.spent()
 	if err != nil {
 		return err
+	}
+	if len(f.answers) > 0 {
+		if verdict, err = s.readAnswer(&e.Outcome, verdict, params); err != nil {
+			return err
+		}
 	}
 	e.Action, e.Erred, e.Code = verdict.Action(), verdict.Erred(), verdict.Code()
 	if e.Action > abi.Route {

@@ -41,6 +41,7 @@ type Filter struct {
 	facts      abi.Facts
 	asks       []abi.Ask
 	counts     []counting
+	answers    []Answer
 	failClosed bool // the fail mode
 	rule       bool // it exports suodi_rule
 	compiled   wazero.CompiledModule
@@ -71,6 +72,9 @@ func (f *Filter) Hash() Hash { return f.hash }
 // Manifest returns the filter's manifest.
 func (f *Filter) Manifest() abi.Manifest { return f.module.Manifest }
 
+// Fuel returns what one visit may spend in the filter.
+func (f *Filter) Fuel() int64 { return f.module.Fuel }
+
 // Class returns what the filter may keep between visits.
 func (f *Filter) Class() abi.Class { return f.module.Class }
 
@@ -100,7 +104,9 @@ func (h *Host) load(ctx context.Context, b source) (filter *Filter, err error) {
 			err = fmt.Errorf("%w: %w", ErrRefused, err)
 		}
 	}()
-	if f.module, err = meter.Admit(b.module, h.config.Meter); err != nil {
+	options := h.config.Meter
+	options.Compiled = options.Compiled || b.own
+	if f.module, err = meter.Admit(b.module, options); err != nil {
 		return nil, err
 	}
 	switch {
@@ -114,6 +120,7 @@ func (h *Host) load(ctx context.Context, b source) (filter *Filter, err error) {
 	f.facts = abi.AllFacts
 	if f.module.HasManifest {
 		f.facts, f.asks = f.module.Manifest.Facts(), f.module.Manifest.Asked()
+		f.answers = newAnswers(f.module.Manifest.Answers)
 		f.counts = make([]counting, len(f.module.Manifest.Counts))
 		for i, c := range f.module.Manifest.Counts {
 			f.counts[i].Counted = c

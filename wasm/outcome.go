@@ -28,6 +28,10 @@ type Outcome struct {
 	// URL is the target of a route, borrowed from the slot. It is not validated: callers
 	// must do that and report the result by Slot.Accept or Slot.Fail.
 	URL []byte
+	// Answer says more about the verdict; nil: there is none. Added is the query that it adds to the link's own
+	// destination, borrowed from the slot until its next call.
+	Answer *Answer
+	Added  []byte
 	// Err says that the filter returned no verdict, so that Action follows its fail mode;
 	// or, with abi.ErrTooLarge, that the visit is too large for filters; or, with ErrWaits, that
 	// it is to be served again. For a filter that was not called it is exactly ErrTripped or
@@ -56,7 +60,8 @@ func (s *Slot) Chain() *Chain { return s.host.chain.Load() }
 // Run passes s.Visit to the filters of the chain, beginning at place from, until one
 // decides. A filter that breaks loses its instance and follows its fail mode: open lets
 // the next one decide, closed denies with Err set, after which a caller may choose to
-// continue from At+1. It does not allocate unless a filter breaks.
+// continue from At+1. A filter that passes the visit with an Answer is returned too, and the caller continues from
+// At+1. It does not allocate unless a filter breaks.
 func (s *Slot) Run(chain *Chain, from int) Outcome {
 	for i := from; i < chain.length; i++ {
 		p := &chain.places[i]
@@ -69,7 +74,8 @@ func (s *Slot) Run(chain *Chain, from int) Outcome {
 			}
 			continue
 		}
-		if outcome := s.judge(p, i, v, p.params, verdict, in, err); outcome.Action != abi.Pass {
+		outcome := s.judge(p, i, v, p.params, verdict, in, err)
+		if outcome.Action != abi.Pass || outcome.Answer != nil {
 			return outcome
 		}
 	}
@@ -150,6 +156,11 @@ func (s *Slot) judge(p *place, at int, v *version, params []byte, verdict abi.Ve
 	case err != nil:
 		return s.broke(p, v, outcome, err)
 	}
+	if len(v.filter.answers) > 0 {
+		if verdict, err = s.readAnswer(&outcome, verdict, params); err != nil {
+			return s.broke(p, v, outcome, err)
+		}
+	}
 	switch outcome.Action {
 	case abi.Pass, abi.Allow, abi.Deny, abi.Guide:
 		outcome.Code = verdict.Code()
@@ -215,6 +226,7 @@ func (s *Slot) fallback(v *version, outcome Outcome, reason error) Outcome {
 		v.counters[s.Index].counts[countFailed].Add(1)
 	}
 	outcome.Action, outcome.Code, outcome.URL, outcome.Erred, outcome.Err = abi.Pass, 0, nil, false, reason
+	outcome.Answer, outcome.Added = nil, nil
 	if v.filter.failClosed {
 		outcome.Action = abi.Deny
 	}

@@ -115,6 +115,9 @@ func (b *builder) build(ctx context.Context, plan Plan) error {
 	}
 	for i := range b.chain.places {
 		b.chain.needs |= b.chain.NeedsAt(i)
+		if b.chain.SeesAllPathsAt(i) {
+			b.chain.seeingAll = append(b.chain.seeingAll, i)
+		}
 	}
 	b.eager = false
 	for _, binding := range plan.Named {

@@ -30,7 +30,7 @@ type Ask struct {
 const (
 	MaxAsks    = 64
 	MaxHeaders = 8   // and cookies, together
-	maxAnswer  = 512 // bytes; longer texts are cut
+	MaxAsked   = 512 // bytes of an answer; longer texts are cut
 )
 
 // source is a text that can be asked for.
@@ -171,7 +171,7 @@ func (v *Visit) text(a *Ask, room []byte) (text []byte) {
 	case a.From == "cookie":
 		text = v.More.Cookie(a.Name)
 	}
-	return text[:min(len(text), maxAnswer)]
+	return text[:min(len(text), MaxAsked)]
 }
 
 // HostOf returns the host of a URL without www. and port; nothing for what is not a URL.
@@ -207,7 +207,7 @@ func queryValue(query []byte, name string) []byte {
 // decoded writes a percent-decoded text into room; in a query a plus is a space.
 func decoded(text, room []byte, query bool) []byte {
 	n := 0
-	for i := 0; i < len(text) && n < min(maxAnswer, len(room)); i, n = i+1, n+1 {
+	for i := 0; i < len(text) && n < min(MaxAsked, len(room)); i, n = i+1, n+1 {
 		room[n] = text[i]
 		switch {
 		case text[i] == '%' && i+2 < len(text) && isHex(text[i+1]) && isHex(text[i+2]):

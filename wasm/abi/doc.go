@@ -60,7 +60,12 @@
 //	   224    4 asn            u32, number of the visitor's network, 0 = unknown
 //	   228    4 tags           offset and length: the link's, each with a line break before it, and one at the end
 //	   232    4 campaign       the same: the link's
-//	   236   20 reserved       0
+//	   236    4 app version    the same: numbers with dots between them
+//	   240    4 os version     the same
+//	   244    4 browser vers.  the same
+//	   248    4 browser family the same: the browser's name, whatever the device
+//	   252    1 minute         u8, 0 … 59, in the domain's zone
+//	   253    3 reserved       0
 //	   256      string area
 //
 // A string whose fact is absent has offset 0 and length 0. Strings are bytes
@@ -73,6 +78,9 @@
 // (for deny and guide the number of a reason in the manifest, 0 = none; for route bits
 // 8–30 the URL's length and bit 31 whether it is a template), bits 32–63 for route the
 // URL's address in the filter's memory, else 0.
+//
+// If the manifest has answers, a verdict may name one by its number, from 1: a route in bits 22–29, any other in
+// bits 32–39. An Answer has a status, headers, or parameters for the link's own destination.
 //
 // A verdict of count has the number of one of the manifest's counts as its code. The host then calls the
 // filter again, with the answer in the visit.
@@ -89,6 +97,8 @@
 //	{slug}  in the path, its slashes
 //	{path}  the request's path without its first slash; in the path as it was
 //	{query} directly after "?" or "&" as it was: all parameters
+//
+// A route with an answer may lead to a path, which begins with one slash whatever its placeholders are replaced by.
 //
 // # Rule
 //

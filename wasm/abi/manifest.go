@@ -71,6 +71,9 @@ type Counted struct {
 	Exact bool `json:"exact,omitempty"`
 }
 
+// AllPaths says in a manifest that the filter also sees visits to paths where no link is.
+const AllPaths = "all"
+
 // MaxCounts is how many counts a filter may have.
 const MaxCounts = 32
 
@@ -88,6 +91,8 @@ type Manifest struct {
 	Counts []Counted         `json:"counts,omitempty"`
 
 	Patterns []Pattern `json:"patterns,omitempty"` // whose groups its templates have
+	Answers  []Answer  `json:"answers,omitempty"`  // which its verdicts name, from 1
+	Paths    string    `json:"paths,omitempty"`    // AllPaths, or empty: it sees only visits to links
 }
 
 // namePattern matches valid names of filters and parameters.
@@ -144,6 +149,12 @@ func (m Manifest) validate() error {
 			return fmt.Errorf("manifest: patterns: %w", err)
 		}
 	}
+	if err := m.validateAnswers(); err != nil {
+		return err
+	}
+	if m.Paths != "" && m.Paths != AllPaths {
+		return fmt.Errorf("manifest: paths %q: must be all, or left out", m.Paths)
+	}
 	switch m.Class {
 	case "", Pure, Restored, Shared, Go:
 	default:
@@ -179,6 +190,30 @@ func (m Manifest) validate() error {
 		}
 	}
 	return nil
+}
+
+func (m Manifest) validateAnswers() error {
+	if len(m.Answers) > MaxAnswers {
+		return fmt.Errorf("manifest: %d answers; the limit is %d", len(m.Answers), MaxAnswers)
+	}
+	for i := range m.Answers {
+		if err := m.Answers[i].validate(); err != nil {
+			return fmt.Errorf("manifest: answer %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+// Novelties names what the manifest has that hosts before version 0.4 refuse.
+func (m Manifest) Novelties() []string {
+	novelties := (m.Facts() & (FactFullVersions | FactMinute)).Names()
+	if len(m.Answers) > 0 {
+		novelties = append(novelties, "answers")
+	}
+	if m.Paths != "" {
+		novelties = append(novelties, "paths")
+	}
+	return novelties
 }
 
 // Facts returns the facts the filter needs.

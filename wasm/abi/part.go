@@ -70,7 +70,7 @@ func (p *Pattern) group(v *Visit, number int) []byte {
 	var text []byte
 	switch {
 	case p.Decoded:
-		text = v.text(&p.of, make([]byte, maxAnswer))
+		text = v.text(&p.of, make([]byte, MaxAsked))
 	case p.of.From == "path":
 		text = v.Path
 	case p.of.From == "value":

@@ -46,6 +46,12 @@ const (
 	OffASN           = 224
 	OffTags          = 228
 	OffCampaign      = 232
+
+	OffAppVersion     = 236
+	OffOSVersion      = 240
+	OffBrowserVersion = 244
+	OffBrowserFamily  = 248
+	OffMinute         = 252
 )
 
 // ErrTooLarge says that a visit does not fit its buffer.
@@ -55,12 +61,12 @@ var ErrTooLarge = errors.New("visit does not fit in the filter's buffer")
 var ErrMalformed = errors.New("malformed visit")
 
 // strings lists the record's strings with the fact that each belongs to.
-func (v *Visit) strings() [12]struct {
+func (v *Visit) strings() [16]struct {
 	fact  Facts
 	off   int
 	value *[]byte
 } {
-	return [12]struct {
+	return [16]struct {
 		fact  Facts
 		off   int
 		value *[]byte
@@ -77,12 +83,16 @@ func (v *Visit) strings() [12]struct {
 		{FactRequestedWith, OffRequestedWith, &v.RequestedWith},
 		{FactLabels, OffTags, &v.Tags},
 		{FactLabels, OffCampaign, &v.Campaign},
+		{FactFullVersions, OffAppVersion, &v.AppVersion},
+		{FactFullVersions, OffOSVersion, &v.OSVersion},
+		{FactFullVersions, OffBrowserVersion, &v.BrowserVersion},
+		{FactFullVersions, OffBrowserFamily, &v.BrowserFamily},
 	}
 }
 
 // stringFacts are the facts that fill the string area.
 const stringFacts = FactVersions | FactCountry | FactLanguage | FactHost | FactSlug | FactPath |
-	FactQuery | FactReferrer | FactUserAgent | FactRequestedWith | FactLabels
+	FactQuery | FactReferrer | FactUserAgent | FactRequestedWith | FactLabels | FactFullVersions
 
 // Encode writes into buf (at least BufferSize bytes) those facts of v that are
 // both present and in needs, then params, and returns the record's length. It
@@ -129,7 +139,7 @@ func (v *Visit) Encode(buf []byte, needs Facts, params []byte) (int, error) {
 	if facts&FactIP != 0 {
 		copy(head[OffIP:], v.IP[:])
 	}
-	if facts&(FactVisitor|FactASN) != 0 {
+	if facts&(FactVisitor|FactASN|FactMinute) != 0 {
 		v.encodeLate(head, facts)
 	}
 	n := HeadSize
@@ -186,6 +196,12 @@ func (v *Visit) encodeStrings(buf []byte, n int, facts Facts) int {
 	if facts&FactLabels != 0 {
 		n = putString(buf, putString(buf, n, OffTags, v.Tags), OffCampaign, v.Campaign)
 	}
+	if facts&FactFullVersions != 0 {
+		n = putString(buf, n, OffAppVersion, v.AppVersion)
+		n = putString(buf, n, OffOSVersion, v.OSVersion)
+		n = putString(buf, n, OffBrowserVersion, v.BrowserVersion)
+		n = putString(buf, n, OffBrowserFamily, v.BrowserFamily)
+	}
 	return n
 }
 
@@ -196,6 +212,9 @@ func (v *Visit) encodeLate(head []byte, facts Facts) {
 	}
 	if facts&FactASN != 0 {
 		binary.LittleEndian.PutUint32(head[OffASN:], v.ASN)
+	}
+	if facts&FactMinute != 0 {
+		head[OffMinute] = v.Minute
 	}
 }
 
@@ -252,6 +271,7 @@ func (v *Visit) Decode(record []byte) (params []byte, err error) {
 		Bot:          record[OffBot] != 0,
 		Weekday:      record[OffWeekday],
 		Hour:         record[OffHour],
+		Minute:       record[OffMinute],
 		Date:         le.Uint32(record[OffDate:]),
 		Country:      [2]byte(record[OffCountry:]),
 		Time:         int64(le.Uint64(record[OffTime:])),

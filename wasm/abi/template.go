@@ -64,7 +64,24 @@ var placeholders = [...]struct {
 // allocate. Facts that are not in v.Facts expand to nothing: callers reduce it to the
 // facts that the filter needs.
 func AppendURL(dst, template []byte, v *Visit, params []byte) ([]byte, error) {
-	e := expansion{url: dst}
+	if !bytes.HasPrefix(template, []byte{'/'}) {
+		return expand(expansion{url: dst}, template, v, params)
+	}
+	url, err := expand(expansion{url: dst, slashes: 3, settled: true}, template, v, params)
+	// A second slash at the beginning would make a host of what the visitor sent.
+	for len(url) > len(dst)+1 && url[len(dst)+1] == '/' {
+		url = append(url[:len(dst)+1], url[len(dst)+2:]...)
+	}
+	return url, err
+}
+
+// AppendQuery is AppendURL for a template that is only a query, without its question mark.
+func AppendQuery(dst, template []byte, v *Visit, params []byte) ([]byte, error) {
+	return expand(expansion{url: dst, slashes: 3, settled: true, query: true}, template, v, params)
+}
+
+func expand(e expansion, template []byte, v *Visit, params []byte) ([]byte, error) {
+	dst := e.url
 	for left := MaxPlaceholders; len(template) > 0 && !e.full; left-- {
 		at := bytes.IndexByte(template, '{')
 		if at < 0 {

@@ -42,17 +42,21 @@ const (
 	FactVisitor // visitor
 	FactASN     // asn
 	FactLabels  // the link's tags and campaign
+	// FactFullVersions is the versions of app, system and browser as texts, and the browser's family.
+	FactFullVersions
+	FactMinute
 
 	// AllFacts are those that a filter without a manifest gets, KnownFacts also the later ones, which
 	// must be declared.
 	AllFacts   = FactRequestedWith<<1 - 1
-	KnownFacts = FactLabels<<1 - 1
+	KnownFacts = FactMinute<<1 - 1
 )
 
 // factNames are the names a manifest uses, in the order of the bits.
 var factNames = [...]string{
 	"platforms", "link", "versions", "country", "language", "clock", "ip", "hash",
 	"host", "slug", "path", "query", "referrer", "user_agent", "requested_with", "visitor", "asn", "labels",
+	"full_versions", "minute",
 }
 
 // Names returns the manifest's names for the set, in the order of the bits.
@@ -126,6 +130,7 @@ type Visit struct {
 	BotReason    uint8 // how it was recognised, a visit.BotReason; not passed to filters
 	Weekday      uint8 // 1 Monday … 7 Sunday
 	Hour         uint8
+	Minute       uint8
 	Date         uint32  // year*10000 + month*100 + day
 	Country      [2]byte // "ZZ" = unknown
 	Time         int64   // Unix seconds
@@ -148,6 +153,11 @@ type Visit struct {
 	RequestedWith []byte
 	Tags          []byte // of the link, each between line breaks; see link.Record
 	Campaign      []byte // of the link
+
+	// Versions are numbers with dots between them, such as 8.0.30; they are empty if unknown.
+	AppVersion, OSVersion, BrowserVersion []byte
+	// BrowserFamily is the same for a browser on every kind of device, unlike Browser.
+	BrowserFamily []byte
 
 	Counts   uint64    // answers to the filter's counts, as the package comment says
 	Patterns []Pattern // of the filter whose template is expanded

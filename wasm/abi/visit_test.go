@@ -27,6 +27,8 @@ func fullVisit() *abi.Visit {
 		Slug: []byte("夏"), Path: []byte("/夏"), Query: []byte("a=1&b=%20"), Referrer: []byte("https://example.org/"),
 		UserAgent: []byte("Mozilla/5.0 \xff MicroMessenger/8.0.49"), RequestedWith: []byte("com.tencent.mm"),
 		Visitor: 0x0123456789abcdef, ASN: 4200000001, Tags: []byte("\nspring\n"), Campaign: []byte("sale"),
+		AppVersion: []byte("8.0.49"), OSVersion: []byte("17.5"), BrowserVersion: []byte("126.0"),
+		BrowserFamily: []byte("Safari"), Minute: 59,
 	}
 	for _, n := range []uint8{0, 7, 63, 64, 201, 255} {
 		v.Platforms.Add(n)

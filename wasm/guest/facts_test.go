@@ -13,7 +13,7 @@ import (
 
 // factsManifest is the manifest of the filters in testdata/facts.
 const factsManifest = `{"name":"facts","abi":1,"needs":["platforms","link","versions","country","language","clock","ip","hash","host",
-	"slug","path","query","referrer","user_agent","requested_with","visitor","asn","labels"],
+	"slug","path","query","referrer","user_agent","requested_with","visitor","asn","labels","full_versions","minute"],
 	"asks":["header X-Cdn-Country","referrer_host in friends","host in friends"],
 	"params":{"at":{"type":"int"},"read":{"type":"int"},"text":{"type":"string"},"yes":{"type":"bool"}}}`
 
@@ -43,6 +43,8 @@ func fullVisit() *abi.Visit {
 		Slug: []byte("冬天"), Path: []byte("/%E5%86%AC"), Query: []byte("a=1&qq=2&q=%20x=y&q=3&empty"), Referrer: []byte("https://example.com/?q=no"),
 		UserAgent: []byte("Mozilla/5.0 (\xff\xfe)"), RequestedWith: []byte("com.tencent.mm"),
 		Visitor: 0x123456789abcdef0, ASN: 4200000001, Tags: []byte("\nsummer sale\nspring\n"), Campaign: []byte("春"),
+		AppVersion: []byte("8.0.30"), OSVersion: []byte("17.5"), BrowserVersion: []byte("126.0.1"),
+		BrowserFamily: []byte("Chrome"), Minute: 59,
 	}
 	for i := range v.IP {
 		v.IP[i] = byte(17 * i)
@@ -113,6 +115,12 @@ func TestBudgetFacts(t *testing.T) {
 				{43, number(4200000001)},
 				{44, text("春")},
 				{45, truth(true)},
+				{46, text("8.0.30")},
+				{47, text("17.5")},
+				{48, text("126.0.1")},
+				{49, text("Chrome")},
+				{50, number(59)},
+				{51, abi.NewVerdict(abi.Deny, 7).WithAnswer(200)},
 				{32, abi.NewVerdict(abi.Pass, 0)},
 				{33, abi.NewVerdict(abi.Allow, 0)},
 				{34, abi.NewVerdict(abi.Guide, 7)},
@@ -140,6 +148,7 @@ func TestBudgetFacts(t *testing.T) {
 			}
 			in.want(v, `{"read":37,"text":"12"}`, number(99), "")
 			in.want(v, `{"read":35,"text":"https://a.example/b?c=d"}`, abi.NewRoute(0, 0), "https://a.example/b?c=d")
+			in.want(v, `{"read":52,"text":"/b"}`, abi.NewRoute(0, 0).WithAnswer(200), "/b")
 
 			// A visit without facts is valid, too.
 			empty := &abi.Visit{}

@@ -170,7 +170,8 @@ func (in *instance) decide(v *abi.Visit, given string) (abi.Verdict, string, err
 	}
 	verdict, url := abi.Verdict(stack[0]), ""
 	if verdict.Action() == abi.Route {
-		bytes, ok := in.mod.Memory().Read(verdict.Address(), verdict.Code())
+		route, _ := verdict.CutAnswer()
+		bytes, ok := in.mod.Memory().Read(route.Address(), route.Code())
 		if !ok {
 			in.t.Fatalf("a route to %d bytes at %d", verdict.Code(), verdict.Address())
 		}
@@ -201,7 +202,8 @@ func (in *instance) want(v *abi.Visit, params string, verdict abi.Verdict, url s
 	in.t.Helper()
 	got, to, err := in.decide(v, params)
 	if verdict.Action() == abi.Route && err == nil && got.Action() == abi.Route {
-		got = verdict // except for the URL's address
+		_, answer := got.CutAnswer()
+		got = abi.NewRoute(0, 0).WithAnswer(answer) // without the URL's address
 	}
 	if err != nil || got != verdict || to != url {
 		in.t.Errorf("%s code %d %q, %v; want %s code %d %q", got.Action(), got.Code(), to, err, verdict.Action(), verdict.Code(), url)

@@ -22,6 +22,8 @@ type Module struct {
 	// Fuel is what each call of the filter may spend. InitialFuel is what instantiation,
 	// initialisation and calls of other exports may spend together.
 	Fuel, InitialFuel int64
+	// Claim is the fuel that the module asks for in its ClaimSection, or 0. Only Options.Compiled grants it.
+	Claim int64
 	// MemoryPages and MaxMemoryPages are the memory's size in pages of 64 KiB,
 	// initially and at most; they differ only in class go.
 	MemoryPages, MaxMemoryPages uint32
@@ -67,6 +69,10 @@ func Admit(bytes []byte, options Options) (*Module, error) {
 		return nil, err
 	}
 	out.Fuel, out.InitialFuel = options.Fuel, options.InitialFuel
+	out.Claim = m.claim
+	if options.Compiled {
+		out.Fuel = max(out.Fuel, m.claim)
+	}
 	if out.Class == abi.Go {
 		out.Fuel, out.InitialFuel = options.GoFuel, options.GoInitialFuel
 	}

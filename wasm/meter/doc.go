@@ -34,6 +34,9 @@
 // Every way to run endlessly passes a loop's header or a function's entry, so each call
 // ends; the number of instructions it executes is at most its fuel.
 //
+// A compiled rule set cannot use more than its compiler has worked out from Costs, and claims that much: see
+// ClaimSection.
+//
 // # Filter and initialisation
 //
 // The export suodi_filter refers to an appended function: it sets the

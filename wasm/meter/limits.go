@@ -49,6 +49,9 @@ type Options struct {
 	// as much) and 200,000,000 units.
 	GoFuel        int64
 	GoInitialFuel int64
+	// Compiled says that a module with a claim comes from our rule compiler, whose units of fuel are known to be
+	// short. It gets what it claims if that is more than Fuel.
+	Compiled bool
 }
 
 // WithDefaults returns the options with defaults in place of zeros.

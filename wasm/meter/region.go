@@ -37,6 +37,7 @@ type plan struct {
 	cuts      []cut
 	scratch   int // index of the added local for charges by operand
 	scratched bool
+	cost      Cost // only for Costs
 }
 
 // fold charges small regions with their dominators, children first, and returns

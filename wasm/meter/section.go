@@ -317,7 +317,7 @@ func (m *module) readData(r *reader) {
 	}
 }
 
-// custom reads a custom section: only the manifest and the names are kept.
+// custom reads a custom section: only the manifest, the names and a claim of fuel are kept.
 func (m *module) custom(r *reader) {
 	start := r.pos
 	name := r.name(m.limits.Name)
@@ -334,6 +334,8 @@ func (m *module) custom(r *reader) {
 			r.failAt(start, "the manifest is %d bytes long; the limit is %d", len(content), m.limits.Manifest)
 		}
 		m.manifest, m.manifestAt = content, start
+	case ClaimSection:
+		m.claim = readClaim(content)
 	case nameSection:
 		if m.names == nil {
 			m.names = content

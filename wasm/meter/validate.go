@@ -98,6 +98,9 @@ func (f *function) body(kind signature) plan {
 	// that.
 	f.regions[0].cost += entryUnits + int64(len(f.locals)+f.most+count/8)
 	p.cuts, p.scratched = fold(f.regions, f.cuts), f.scratched
+	if f.m.wantsCosts {
+		p.cost = costOf(f.regions)
+	}
 	return p
 }
 

@@ -83,7 +83,7 @@ func newReference(t testing.TB) *reference {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if env, err = env.Extend(networks(), lowering(), queryValues(), clock("hour"), clock("weekday"), clock("date")); err != nil {
+	if env, err = env.Extend(networks(), lowering(), queryValues(), clock("minute"), clock("hour"), clock("weekday"), clock("date")); err != nil {
 		t.Fatal(err)
 	}
 	return &reference{env}
@@ -154,6 +154,10 @@ func activation(v *abi.Visit) map[string]any {
 	put(abi.FactClock, "visit.weekday", int64(v.Weekday), int64(0))
 	put(abi.FactClock, "visit.date", int64(v.Date), int64(0))
 	put(abi.FactClock, "visit.time", v.Time, int64(0))
+	put(abi.FactMinute, "visit.minute", int64(v.Minute), int64(0))
+	text(abi.FactFullVersions, "visit.browser_family", v.BrowserFamily)
+	// Versions are not compared as CEL compares strings: see TestVersionsNumbersAndShares.
+	a["visit.app_version"], a["visit.os_version"], a["visit.browser_version"] = "", "", ""
 	text(abi.FactHost, "visit.host", v.Host)
 	text(abi.FactSlug, "visit.slug", v.Slug)
 	text(abi.FactPath, "visit.path", v.Path)

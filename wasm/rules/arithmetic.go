@@ -113,7 +113,7 @@ func (g *generator) multiply(a, b value) (c code) {
 	c.index(opLocalSet, y)
 	var overflow code
 	overflow.get(x, y)
-	overflow.index(opCall, g.helper(helperOverflow))
+	g.callHelper(&overflow, helperCall{helper: helperOverflow})
 	c.add(g.fail(overflow))
 	c.get(x, y)
 	c.op(opI64Mul)

@@ -133,7 +133,7 @@ func (g *generator) askedText(e ast.Expr) (value, error) {
 	if from, _, _ := strings.Cut(source, " "); e.AsCall().FunctionName() == "decoded" && from != "value" && from != "path" {
 		return value{}, g.errorf(e, `only visit.path and visit.query.value("name") are sent encoded`)
 	}
-	v := value{kind: text, expr: e, given: true}
+	v := value{kind: text, expr: e, given: true, extent: extent{most: abi.MaxAsked}}
 	v.code, err = g.asked(e, source)
 	return v, err
 }

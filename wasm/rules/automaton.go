@@ -266,7 +266,7 @@ func (a *automaton) explore() error {
 	a.find(state{set: a.set(nil, before)})
 	for n := 0; n < len(a.states); n++ {
 		if len(a.states) > maxStates {
-			return fmt.Errorf("the pattern needs more than %d states: simplify it, or use contains", maxStates)
+			return fmt.Errorf("the pattern needs more than %d states: simplify it, or for many names write [\"a\", \"b\"].exists(name, visit.user_agent.contains(name))", maxStates)
 		}
 		s, row := a.states[n], make([]int, a.columns)
 		*a.work -= 4 * a.columns

@@ -20,6 +20,7 @@ type Case struct {
 	reason string   // "reason", if given
 	page   abi.Page // "page", if given
 	to     string   // "to", if given
+	answer answerSource
 	facts  []setter // the fields of "visit", in their order
 	ids    []word   // the platforms that "visit" and "link" name
 	given  map[string]any
@@ -46,7 +47,7 @@ const maxFact = abi.BufferSize - abi.HeadSize
 func (r *reader) test(n *yaml.Node) Case {
 	c := Case{Line: n.Line, node: n}
 	var answer *yaml.Node
-	ok := r.mapping(n, "a test", map[string]field{
+	ok := r.mapping(n, "a test", r.answerFields(&c.answer, map[string]field{
 		"name":  func(n *yaml.Node) { c.Name = r.text(n, "name", MaxName) },
 		"visit": func(n *yaml.Node) { r.mapping(n, "visit", r.visitFields(&c)) },
 		"link": func(n *yaml.Node) {
@@ -81,7 +82,7 @@ func (r *reader) test(n *yaml.Node) Case {
 			}
 		},
 		"to": func(n *yaml.Node) { c.to = r.text(n, "to", MaxURL) },
-	})
+	}))
 	switch {
 	case !ok:
 	case c.Name == "" && !hasKey(n, "name"):
@@ -123,6 +124,7 @@ func (r *reader) visitFields(c *Case) map[string]field {
 	number("os_major", 0, 65535, func(v *abi.Visit, n int64) { v.OSMajor = uint16(n) })
 	number("browser_major", 0, 65535, func(v *abi.Visit, n int64) { v.BrowserMajor = uint16(n) })
 	number("hour", 0, 23, func(v *abi.Visit, n int64) { v.Hour = uint8(n) })
+	number("minute", 0, 59, func(v *abi.Visit, n int64) { v.Minute = uint8(n) })
 	number("weekday", 1, 7, func(v *abi.Visit, n int64) { v.Weekday = uint8(n) })
 	number("date", 0, 99991231, func(v *abi.Visit, n int64) { v.Date = uint32(n) })
 	number("hash", 0, math.MaxInt64, func(v *abi.Visit, n int64) { v.Hash = uint64(n) << 1 })
@@ -130,6 +132,7 @@ func (r *reader) visitFields(c *Case) map[string]field {
 	number("asn", 0, math.MaxUint32, func(v *abi.Visit, n int64) { v.ASN = uint32(n) })
 	for name, at := range map[string]func(v *abi.Visit) *[]byte{
 		"browser":        func(v *abi.Visit) *[]byte { return &v.Browser },
+		"browser_family": func(v *abi.Visit) *[]byte { return &v.BrowserFamily },
 		"region":         func(v *abi.Visit) *[]byte { return &v.Region },
 		"language":       func(v *abi.Visit) *[]byte { return &v.Language },
 		"host":           func(v *abi.Visit) *[]byte { return &v.Host },
@@ -143,6 +146,18 @@ func (r *reader) visitFields(c *Case) map[string]field {
 		fields[name] = func(n *yaml.Node) {
 			s := []byte(r.text(n, name, maxFact))
 			add(func(v *abi.Visit) { *at(v) = s })
+		}
+	}
+	for name, at := range map[string]func(v *abi.Visit) *[]byte{
+		"app_version":     func(v *abi.Visit) *[]byte { return &v.AppVersion },
+		"os_version":      func(v *abi.Visit) *[]byte { return &v.OSVersion },
+		"browser_version": func(v *abi.Visit) *[]byte { return &v.BrowserVersion },
+	} {
+		fields[name] = func(n *yaml.Node) { // YAML takes 16.4 for a number, but its text is the version.
+			if !versionForm.MatchString(n.Value) && n.Value != "" {
+				r.fail(n, "%s is %s; it must be numbers with dots between them, such as 8.0.30", name, describe(n))
+			}
+			add(func(v *abi.Visit) { *at(v) = []byte(n.Value) })
 		}
 	}
 	fields["country"] = func(n *yaml.Node) {
@@ -198,13 +213,13 @@ func (r *reader) visitFields(c *Case) map[string]field {
 	return fields
 }
 
-// time reads Unix seconds, or RFC 3339, which gives the hour, weekday and date
+// time reads Unix seconds, or RFC 3339, which gives the minute, hour, weekday and date
 // in its zone too.
 func (r *reader) time(n *yaml.Node) setter {
 	if t, err := time.Parse(time.RFC3339, n.Value); err == nil {
 		return func(v *abi.Visit) {
 			v.Time = t.Unix()
-			v.Hour = uint8(t.Hour())
+			v.Hour, v.Minute = uint8(t.Hour()), uint8(t.Minute())
 			v.Weekday = uint8((t.Weekday()+6)%7 + 1)
 			v.Date = uint32(t.Year()*10000 + int(t.Month())*100 + t.Day())
 		}

@@ -7,12 +7,14 @@
 //
 //	name: office-hours          # abi.ValidName
 //	fail: open                  # open (default) or closed
+//	paths: links                # links (default), or all: also where no link is
 //	params:                     # set by a binding: string, int or bool
 //	  limit: {type: int, default: 8, doc: the first hour that is open}
 //	rules:                      # the first whose condition holds decides
 //	  - name: night             # optional
 //	    when: visit.hour < params.limit && visit.platforms.intersects(["wechat", "qq"])
-//	    then: deny              # allow, deny, guide or route
+//	    then: deny              # allow, deny, guide, route, pass or log
+//	    status: 451             # with headers and add, an abi.Answer
 //	    reason: {zh: 夜间关闭, en: Closed at night}   # or one text for both
 //	    page: not-found         # of a deny: as if the link did not exist
 //	  - when: visit.country == "CN"
@@ -39,9 +41,11 @@
 //	visit.platform, visit.os                     one platform: ==, !=, in [ids]
 //	visit.device                                 "mobile", "tablet", "desktop", "unknown": same
 //	visit.bot                                    bool
-//	visit.hour, weekday, date, time, hash, os_major, browser_major
+//	visit.app_version, os_version, browser_version
+//	                                             == != < <= > >= in, with literals, by as many parts as those have
+//	visit.hour, minute, weekday, date, time, hash, os_major, browser_major
 //	                                             int: == != < <= > >=, in [ints]
-//	visit.country, region, browser, language, host, slug, path, query,
+//	visit.country, region, browser, browser_family, language, host, slug, path, query,
 //	visit.referrer, referrer_host, user_agent, requested_with
 //	                                             string: == !=, in [strings],
 //	    startsWith, endsWith, contains, size (in code points),
@@ -52,6 +56,7 @@
 //	visit.query.value("name")                    string: the first value of that name, as sent
 //	["…", …].exists(x, …), ["…", …].all(x, …)    bool: expanded with || and &&
 //	timestamp("2026-12-24T18:00:00+08:00")       int: Unix seconds
+//	int(text), hash(text)                        int; the former is an error unless the text is a number
 //	params.name                                  as declared; zero, false or empty when not given
 //	ints: + - * and the sign; / and % by a literal that is not 0
 //	&& || ! ?: ( ) and literals of bool, int and string
@@ -91,7 +96,10 @@
 //	dataAddress   literals and route URLs, each once
 //	tableAddress  time zones: when an offset took effect, i64, and the
 //	              offset, i32; patterns: deterministic automata over bytes;
-//	              long lists of texts: hash tables
+//	              long lists of texts: hash tables; the texts of all contains
+//	              over one string: an automaton of package parts
+//
+// A module that may need more than the usual fuel claims its worst case: see fuel.go.
 //
 // The module writes nothing and has no imports, tables or globals. The same source and
 // catalog produce the same bytes.

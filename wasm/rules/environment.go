@@ -49,11 +49,12 @@ func newEnvironment(params map[string]abi.Param) (*cel.Env, error) {
 			cel.Overload("in_tags", []*cel.Type{cel.StringType, tagsType}, cel.BoolType)),
 		cel.Function("lowerAscii", cel.MemberOverload("string_lower_ascii", []*cel.Type{cel.StringType}, cel.StringType)),
 		cel.Function("value", cel.MemberOverload("string_value", []*cel.Type{cel.StringType, cel.StringType}, cel.StringType)),
+		cel.Function("hash", cel.Overload("hash_string", []*cel.Type{cel.StringType}, cel.IntType)),
 		cel.Function("inCIDR",
 			cel.Overload("in_cidr_string", []*cel.Type{addressType, cel.StringType}, cel.BoolType),
 			cel.Overload("in_cidr_list", []*cel.Type{addressType, cel.ListType(cel.StringType)}, cel.BoolType)),
 	}
-	for _, name := range []string{"hour", "weekday", "date"} {
+	for _, name := range []string{"minute", "hour", "weekday", "date"} {
 		options = append(options, cel.Function(name,
 			cel.Overload(name+"_int_string", []*cel.Type{cel.IntType, cel.StringType}, cel.IntType)))
 	}
@@ -212,6 +213,7 @@ var callable = []string{
 	operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals,
 	operators.In, operators.Add, operators.Subtract, operators.Multiply, operators.Divide, operators.Modulo, operators.Negate,
 	"intersects", "size", "startsWith", "endsWith", "contains", "lowerAscii", "matches", "inCIDR", "hour", "weekday", "date", "value", "header", "cookie", "decoded",
+	"minute", "int", "hash",
 }
 
 // supported refuses features that the language lacks, naming them, before cel-go's
@@ -282,12 +284,11 @@ func (c *condition) supported(e ast.Expr) error {
 }
 
 func (c *condition) supportedAll(list []ast.Expr) error {
+	var errs []error
 	for _, e := range list {
-		if err := c.supported(e); err != nil {
-			return err
-		}
+		errs = append(errs, c.supported(e))
 	}
-	return nil
+	return errors.Join(errs...)
 }
 
 // comparesAddress refuses all tests of an address except inCIDR.

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
@@ -14,6 +13,9 @@ type Error struct {
 	Column  int    // from 1, in code points
 	Message string // one line
 	Snippet string // the line and below it a caret under the column
+	// Path is set in the warning that a rule sees only the paths of links: it is what those that the rule is about
+	// begin with. Who knows that links have such paths can drop the warning.
+	Path string
 }
 
 // Error returns place, message and snippet.
@@ -26,18 +28,19 @@ const maxErrors = 20
 
 // Errors returns the single mistakes in an error of Parse, Compile or Test.
 func Errors(err error) []*Error {
-	var found []*Error
-	if joined, ok := err.(interface{ Unwrap() []error }); ok {
-		for _, e := range joined.Unwrap() {
-			found = append(found, Errors(e)...)
+	switch e := err.(type) { //nolint:errorlint // errors.As would stop at the first of several.
+	case *Error:
+		return []*Error{e}
+	case interface{ Unwrap() error }:
+		return Errors(e.Unwrap())
+	case interface{ Unwrap() []error }:
+		var found []*Error
+		for _, inner := range e.Unwrap() {
+			found = append(found, Errors(inner)...)
 		}
 		return found
 	}
-	var one *Error
-	if errors.As(err, &one) {
-		found = append(found, one)
-	}
-	return found
+	return nil
 }
 
 // maxSnippet is how much of a long line a snippet shows, in code points.

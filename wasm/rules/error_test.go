@@ -68,7 +68,7 @@ func TestLimits(t *testing.T) {
 		{"source", "# " + strings.Repeat("x", rules.MaxSource), "the rule set is 262146 bytes long; the limit is 262144"},
 		{"UTF-8", "name: \xff", "the rule set is not UTF-8"},
 		{"rules", "name: x\nrules:\n" + strings.Repeat("  - {when: true, then: deny}\n", rules.MaxRules+1), "rules: more than 256"},
-		{"when", "name: x\nrules:\n  - {then: deny, when: '" + strings.Repeat(" ", rules.MaxWhen) + "true'}\n", "when is 4100 bytes long; the limit is 4096"},
+		{"when", "name: x\nrules:\n  - {then: deny, when: '" + strings.Repeat(" ", rules.MaxWhen) + "true'}\n", "when is 16388 bytes long; the limit is 16384"},
 		{"reason", "name: x\nrules:\n  - {when: true, then: deny, reason: " + strings.Repeat("x", rules.MaxReason+1) + "}\n", "reason is 501 bytes long; the limit is 500"},
 		{"depth", oneRule(strings.Repeat("(", 200) + "true" + strings.Repeat(")", 200)), "expression recursion limit exceeded: 100"},
 	} {

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -29,6 +30,16 @@ type value struct {
 	words          []ast.Expr
 	given          bool
 	escaped        bool // a string that browsers send percent-encoded
+
+	extent extent // of a string that is not a literal
+}
+
+// length says how long a string can be.
+func (v value) length() extent {
+	if literal, isLiteral := v.literalText(); isLiteral {
+		return extent{most: int64(len(literal))}
+	}
+	return v.extent
 }
 
 // isText reports whether the value is a string in CEL.
@@ -94,8 +105,10 @@ func (g *generator) factValue(e ast.Expr) (value, error) {
 	}
 	g.needs |= f.need
 	v := value{kind: f.kind, expr: e, fact: f, agent: f.name == "visit.user_agent", browser: f.name == "visit.browser"}
+	v.browser = v.browser || f.name == "visit.browser_family"
 	v.given = v.isText()
-	v.escaped = f.name == "visit.path" || f.name == "visit.query" || f.name == "visit.referrer"
+	v.escaped = f.encoded
+	v.extent = f.extent()
 	if f.kind != set && f.kind != address {
 		v.code = g.read(f.load, f.off)
 	}
@@ -104,7 +117,11 @@ func (g *generator) factValue(e ast.Expr) (value, error) {
 		v.code.op(opI64ShrU)
 	}
 	if f.host {
-		v.code.index(opCall, g.helper(helperHost))
+		url := v.code
+		v.code = g.once(f.name, i32, func() code {
+			g.callHelper(&url, helperCall{helper: helperHost, text: v.extent})
+			return url
+		})
 		v.fact = nil // it is not read from one place
 	}
 	return v, nil
@@ -129,7 +146,11 @@ func (g *generator) call(e ast.Expr, call ast.CallExpr) (value, error) {
 		return g.queryValue(e, call)
 	case "header", "cookie", "decoded":
 		return g.askedText(e)
-	case "hour", "weekday", "date":
+	case "int":
+		return g.toInt(e, call.Args()[0])
+	case "hash":
+		return g.hash(e, call.Args()[0])
+	case "minute", "hour", "weekday", "date":
 		return g.clock(e, name, call.Args())
 	}
 	return g.predicate(e, call)
@@ -145,13 +166,11 @@ func operands(call ast.CallExpr) []ast.Expr {
 
 func (g *generator) values(list []ast.Expr) ([]value, error) {
 	v := make([]value, len(list))
+	errs := make([]error, len(list))
 	for i, e := range list {
-		var err error
-		if v[i], err = g.value(e); err != nil {
-			return nil, err
-		}
+		v[i], errs[i] = g.value(e)
 	}
-	return v, nil
+	return v, errors.Join(errs...)
 }
 
 // predicate generates an operator or function that returns a bool; it fails when one of
@@ -162,6 +181,10 @@ func (g *generator) predicate(e ast.Expr, call ast.CallExpr) (value, error) {
 	defer func() { g.scope = outer }()
 	if args := call.Args(); call.FunctionName() == operators.In && listNamed(args[1]) != "" {
 		c, err := g.inList(e, args[0], listNamed(args[1]))
+		return value{kind: boolean, expr: e, code: c}, err
+	}
+	if q := g.searches.asked[e]; q != nil {
+		c, err := g.ask(q)
 		return value{kind: boolean, expr: e, code: c}, err
 	}
 	v, err := g.values(operands(call))
@@ -216,6 +239,8 @@ func (g *generator) equality(e ast.Expr, a, b value) (code, error) {
 	case a.kind == boolean && b.kind == boolean:
 		c.add(g.strict(a), g.strict(b))
 		c.op(opI32Eq)
+	case comparesVersions(a, b):
+		c, err = g.compareVersions(operators.Equals, a, b)
 	case a.isText() && b.isText():
 		c, err = g.textEquality(a, b)
 	default:
@@ -224,12 +249,15 @@ func (g *generator) equality(e ast.Expr, a, b value) (code, error) {
 	return c, err
 }
 
-// order generates < <= > >= between ints.
+// order generates < <= > >= between ints or versions.
 func (g *generator) order(e ast.Expr, name string, a, b value) (code, error) {
+	if a.isVersion() || b.isVersion() {
+		return g.compareVersions(name, a, b)
+	}
 	if a.kind != integer || b.kind != integer {
 		hint := ""
 		if a.isText() {
-			hint = "; strings are compared with ==, startsWith and matches, joined with &&"
+			hint = "; strings are compared with ==, startsWith and matches, and a number in one as int(…)"
 		}
 		return nil, g.errorf(e, "not supported: %s between %s and %s; use it only between ints%s", displayName(name), a.kind, b.kind, hint)
 	}
@@ -272,6 +300,8 @@ func (g *generator) membership(a, b value) (code, error) {
 		})
 		c.add(tests)
 		return c, err
+	case a.isVersion():
+		return g.anyOf(b.items, func(item value) (code, error) { return g.equality(item.expr, a, item) })
 	case a.isText():
 		return g.textMembership(a, b)
 	}
@@ -296,20 +326,19 @@ func (g *generator) anyOf(items []ast.Expr, test func(item value) (code, error))
 	var c code
 	c.open(opBlock, i32)
 	c.i32(1)
+	var errs []error
 	for _, e := range items {
 		item, err := g.value(e)
 		if err != nil {
 			return nil, err
 		}
 		one, err := test(item)
-		if err != nil {
-			return nil, err
-		}
+		errs = append(errs, err)
 		c.add(one)
 		c.index(opBrIf, 0)
 	}
 	c.op(opDrop)
 	c.i32(0)
 	c.op(opEnd)
-	return c, nil
+	return c, errors.Join(errs...)
 }

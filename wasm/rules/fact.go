@@ -36,6 +36,20 @@ type fact struct {
 	load opcode // for kinds that are read by one load
 	drop int64  // number of low bits to drop
 	host bool   // only the host of the URL there
+
+	encoded bool // browsers send it percent-encoded
+	version bool // it is compared as a version
+}
+
+// extent says how long a fact that is a string can be.
+func (f *fact) extent() extent {
+	switch {
+	case f.kind == country:
+		return extent{most: 2}
+	case f.host:
+		return extent{most: maxFact, fact: "visit.referrer"}
+	}
+	return extent{most: maxFact, fact: f.name}
 }
 
 // facts lists them all.
@@ -62,9 +76,9 @@ var facts = []fact{
 	{name: "visit.ip", kind: address, need: abi.FactIP, off: abi.OffIP},
 	{name: "visit.host", kind: text, need: abi.FactHost, off: abi.OffHost, load: opI32Load},
 	{name: "visit.slug", kind: text, need: abi.FactSlug, off: abi.OffSlug, load: opI32Load},
-	{name: "visit.path", kind: text, need: abi.FactPath, off: abi.OffPath, load: opI32Load},
-	{name: "visit.query", kind: text, need: abi.FactQuery, off: abi.OffQuery, load: opI32Load},
-	{name: "visit.referrer", kind: text, need: abi.FactReferrer, off: abi.OffReferrer, load: opI32Load},
+	{name: "visit.path", kind: text, need: abi.FactPath, off: abi.OffPath, load: opI32Load, encoded: true},
+	{name: "visit.query", kind: text, need: abi.FactQuery, off: abi.OffQuery, load: opI32Load, encoded: true},
+	{name: "visit.referrer", kind: text, need: abi.FactReferrer, off: abi.OffReferrer, load: opI32Load, encoded: true},
 	{name: "visit.referrer_host", kind: text, need: abi.FactReferrer, off: abi.OffReferrer, load: opI32Load, host: true},
 	{name: "visit.user_agent", kind: text, need: abi.FactUserAgent, off: abi.OffUserAgent, load: opI32Load},
 	{name: "visit.visitor", kind: integer, need: abi.FactVisitor, off: abi.OffVisitor, load: opI64Load, drop: 1},
@@ -72,6 +86,15 @@ var facts = []fact{
 	{name: "link.tags", kind: tags, need: abi.FactLabels, off: abi.OffTags, load: opI32Load},
 	{name: "link.campaign", kind: text, need: abi.FactLabels, off: abi.OffCampaign, load: opI32Load},
 	{name: "visit.requested_with", kind: text, need: abi.FactRequestedWith, off: abi.OffRequestedWith, load: opI32Load},
+	{name: "visit.minute", kind: integer, need: abi.FactMinute, off: abi.OffMinute, load: opI64Load8},
+	{name: "visit.browser_family", kind: text, need: abi.FactFullVersions, off: abi.OffBrowserFamily, load: opI32Load},
+	versionFact("visit.app_version", abi.OffAppVersion),
+	versionFact("visit.os_version", abi.OffOSVersion),
+	versionFact("visit.browser_version", abi.OffBrowserVersion),
+}
+
+func versionFact(name string, offset uint32) fact {
+	return fact{name: name, kind: text, need: abi.FactFullVersions, off: offset, load: opI32Load, version: true}
 }
 
 // app is what visit.platform reads in rules that may not test for bots: the most specific

@@ -20,6 +20,7 @@ func (g *generator) lowerASCII(e ast.Expr, operand ast.Expr) (value, error) {
 		return value{kind: text, expr: operand, literal: types.String(lowerASCII(s))}, nil
 	}
 	result := value{kind: text, expr: e, folded: true, words: v.words, agent: v.agent, browser: v.browser, given: v.given, escaped: v.escaped}
+	result.extent = v.extent
 	if result.code, err = g.text(v); err != nil {
 		return value{}, err
 	}

@@ -17,10 +17,10 @@ import (
 
 // The order of fields in a formatted rule set; others keep theirs.
 var (
-	setOrder   = []string{"name", "fail", "params", "rules", "tests"}
+	setOrder   = []string{"name", "fail", "paths", "params", "rules", "tests"}
 	paramOrder = []string{"type", "default", "required", "secret", "doc"}
-	ruleOrder  = []string{"name", "when", "then", "limit", "by", "to", "reason", "page"}
-	caseOrder  = []string{"name", "visit", "link", "params", "expect", "code", "reason", "page", "to"}
+	ruleOrder  = []string{"name", "when", "then", "limit", "by", "to", "status", "add", "headers", "reason", "page"}
+	caseOrder  = []string{"name", "visit", "link", "params", "expect", "code", "reason", "page", "to", "status", "add", "headers"}
 )
 
 // maxLine is the longest condition, in bytes, that is written on one line.

@@ -57,6 +57,7 @@ func networks() cel.EnvOption {
 // clock implements hour, weekday and date with package time.
 func clock(name string) cel.EnvOption {
 	read := map[string]func(t time.Time) int{
+		"minute":  time.Time.Minute,
 		"hour":    time.Time.Hour,
 		"weekday": func(t time.Time) int { return (int(t.Weekday())+6)%7 + 1 },
 		"date":    func(t time.Time) int { return t.Year()*10000 + int(t.Month())*100 + t.Day() },

@@ -218,7 +218,7 @@ func (c *choices) integer(depth int) string {
 		return pick(c, intFacts...)
 	case 9, 10:
 		time := pick(c, "visit.time", "visit.time", "visit.time", c.integer(depth-1))
-		return fmt.Sprintf("%s(%s, %q)", pick(c, "hour", "weekday", "date"), time,
+		return fmt.Sprintf("%s(%s, %q)", pick(c, "minute", "hour", "weekday", "date"), time,
 			pick(c, "Asia/Shanghai", "UTC", "America/New_York", "Europe/London", "Australia/Lord_Howe", "Asia/Kathmandu", "Pacific/Apia"))
 	case 2:
 		return c.intLiteral()

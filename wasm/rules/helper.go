@@ -11,6 +11,9 @@ const (
 	helperPrefix                 // (a, b) i32: a.startsWith(b)
 	helperSuffix                 // (a, b) i32: a.endsWith(b)
 	helperContains               // (a, b) i32: a.contains(b)
+	helperHas                    // (a, b, table) i32: the same, with the table of a search for b
+	helperScan                   // (a, b) i32: the same, or gaveUp
+	helperLinear                 // (a, b) i32: the same, slowly but in linear time
 	helperMatches                // (a, table) i32: a.matches(…)
 
 	// The same for strings that may be folded.
@@ -19,8 +22,15 @@ const (
 	helperFoldPrefix
 	helperFoldSuffix
 	helperFoldContains
+	helperFoldHas
+	helperFoldScan
+	helperFoldLinear
 	helperFoldMatches
 
+	helperSearch   // (a, table) i64: the marks of the parts that a contains
+	helperVersion  // (a, b) i32: versionLess and so on
+	helperInt      // (a) i64: int(a), or notANumber
+	helperHash     // (a) i64: hash(a)
 	helperRunes    // (a) i64: size(a)
 	helperOverflow // (x, y i64) i32: x * y overflows int64
 	helperZone     // (time i64, table, entries i32) i64: seconds east of UTC
@@ -40,56 +50,105 @@ const (
 // folding is the difference between a helper and its variant that folds.
 const folding = helperFoldSame - helperSame
 
-// Parameters of every helper.
+// unfolded returns the helper that h is the folding variant of, or else h.
+func (h helper) unfolded() (plain helper, folds bool) {
+	if h >= helperFoldSame && h <= helperFoldMatches {
+		return h - folding, true
+	}
+	return h, false
+}
+
+// foldedIf returns the folding variant of a helper if that is wanted and there is one, or else h.
+func (h helper) foldedIf(folds bool) helper {
+	if folds && h < helperFoldSame {
+		return h + folding
+	}
+	return h
+}
+
+// Parameters of helpers.
 const (
-	paramA = 0
-	paramB = 1
+	paramA     = 0
+	paramB     = 1
+	paramTable = 2
 )
 
-// helper returns the index of h's function, which it adds if it is new.
+// signature returns the type of a helper that does not fold.
+func (h helper) signature() signature {
+	switch h {
+	case helperRunes, helperInt, helperHash:
+		return signature{params: []valueType{i32}, result: i64}
+	case helperHost:
+		return signature{params: []valueType{i32}, result: i32}
+	case helperParamInt, helperSearch:
+		return signature{params: []valueType{i32, i32}, result: i64}
+	case helperHas:
+		return signature{params: []valueType{i32, i32, i32}, result: i32}
+	case helperOverflow:
+		return signature{params: []valueType{i64, i64}, result: i32}
+	case helperZone:
+		return signature{params: []valueType{i64, i32, i32}, result: i64}
+	case helperDate:
+		return signature{params: []valueType{i64}, result: i64}
+	}
+	return signature{params: []valueType{i32, i32}, result: i32}
+}
+
+// helper returns the index of h's function, which it adds if it is new. Rules call it by callHelper; a helper that
+// gets another loop or calls another one needs its line in worstCost changed.
 func (g *generator) helper(h helper) uint32 {
 	if i, ok := g.helpers[h]; ok {
 		return i
 	}
-	f := &function{signature: signature{params: []valueType{i32, i32}, result: i32}}
-	switch h {
-	case helperRunes:
-		f.signature = signature{params: []valueType{i32}, result: i64}
-	case helperParamInt:
-		f.result = i64
-	case helperOverflow:
-		f.params = []valueType{i64, i64}
-	case helperZone:
-		f.signature = signature{params: []valueType{i64, i32, i32}, result: i64}
-	case helperDate:
-		f.signature = signature{params: []valueType{i64}, result: i64}
-	}
+	plain, folds := h.unfolded()
+	f := &function{signature: plain.signature()}
 	i := uint32(len(g.module.functions))
 	g.module.functions = append(g.module.functions, f)
 	g.helpers[h] = i
-	switch h {
+	inner := func(other helper) uint32 { return g.helper(other.foldedIf(folds)) }
+	c := &f.body
+	switch plain {
 	case helperSame:
-		same(f)
-	case helperFoldSame:
-		foldSame(f)
-	case helperEqual, helperFoldEqual:
-		afterLengths(f, opI32Eq, g.helper(h-helperEqual+helperSame), false, h == helperFoldEqual)
-	case helperPrefix, helperFoldPrefix:
-		afterLengths(f, opI32GeU, g.helper(h-helperPrefix+helperSame), false, h == helperFoldPrefix)
-	case helperSuffix, helperFoldSuffix:
-		afterLengths(f, opI32GeU, g.helper(h-helperSuffix+helperSame), true, h == helperFoldSuffix)
-	case helperContains, helperFoldContains:
-		contains(f, g.helper(h-helperContains+helperSame), h == helperFoldContains, false)
-	case helperFind:
-		contains(f, g.helper(helperSame), false, true)
+		if folds {
+			foldSame(f)
+		} else {
+			same(f)
+		}
+	case helperEqual:
+		afterLengths(f, opI32Eq, inner(helperSame), false, folds)
+	case helperPrefix, helperSuffix:
+		afterLengths(f, opI32GeU, inner(helperSame), plain == helperSuffix, folds)
+	case helperContains:
+		scanFirst(f, inner(helperScan), func() {
+			c.get(paramA, paramB)
+			c.index(opCall, inner(helperLinear))
+		})
+	case helperHas:
+		scanFirst(f, inner(helperScan), func() {
+			c.get(paramA, paramTable)
+			c.index(opCall, inner(helperSearch))
+			c.op(opI32Wrap)
+		})
+	case helperScan, helperFind:
+		scan(f, inner(helperSame), folds, plain == helperFind)
+	case helperLinear:
+		linearSearch(f, folds)
+	case helperSearch:
+		searching(f)
 	case helperParamBool:
-		paramBool(f, g.helper(helperFind))
+		paramBool(f, inner(helperFind))
 	case helperParamText:
-		paramText(f, g.helper(helperFind))
+		paramText(f, inner(helperFind))
 	case helperParamInt:
-		paramInt(f, g.helper(helperFind))
-	case helperMatches, helperFoldMatches:
-		matching(f, h == helperFoldMatches)
+		paramInt(f, inner(helperFind))
+	case helperMatches:
+		matching(f, folds)
+	case helperVersion:
+		versionOrder(f)
+	case helperInt:
+		parseInt(f)
+	case helperHash:
+		hashing(f)
 	case helperRunes:
 		runes(f)
 	case helperOverflow:
@@ -99,12 +158,11 @@ func (g *generator) helper(h helper) uint32 {
 	case helperDate:
 		civil(f)
 	case helperQuery:
-		queryHelper(f, g.helper(helperSame))
+		queryHelper(f, inner(helperSame))
 	case helperHost:
-		f.params = f.params[:1]
 		hostHelper(f)
 	case helperListed:
-		listedHelper(f, g.helper(helperSame))
+		listedHelper(f, inner(helperSame))
 	}
 	return i
 }
@@ -229,12 +287,12 @@ const (
 	top   = -0x7f7f7f7f7f7f7f80 // 0x8080808080808080
 )
 
-// contains searches a for the first byte of b, eight bytes at a time, and compares where
+// scan searches a for the first byte of b, eight bytes at a time, and compares where
 // it occurs. (x - every) & ^x & top marks the zero bytes of x, the lowest mark being
 // exact; x is a's bytes xor b's first byte in each. It may read seven bytes after a,
 // which are in memory, but ignores them. With behind set it returns the offset after b
-// instead of 1.
-func contains(f *function, same uint32, fold, behind bool) {
+// instead of 1, and never gives up.
+func scan(f *function, same uint32, fold, behind bool) {
 	p, last := f.local(i32), f.local(i32)
 	pattern, x := f.local(i64), f.local(i64)
 	c := &f.body
@@ -302,6 +360,12 @@ func contains(f *function, same uint32, fold, behind bool) {
 		c.op(opI32Add, opReturn, opEnd)
 	} else {
 		c.answer(1)
+		falseStarts := f.local(i32)
+		c.advance(falseStarts, 1)
+		c.get(falseStarts)
+		c.i32(maxFalseStarts)
+		c.op(opI32Eq)
+		c.answer(gaveUp)
 	}
 	c.advance(p, 1)
 	c.index(opBr, 0)

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -42,6 +43,8 @@ var otherSigns = []struct{ sign, write string }{
 	{"＝", "="},
 }
 
+var bareVersion = regexp.MustCompile(`^[0-9]+\.[0-9]+\.[0-9]`)
+
 // otherLanguage searches a condition that is not valid CEL for the first sign or word of
 // another language, outside of texts.
 func (c *condition) otherLanguage() error {
@@ -71,10 +74,13 @@ func (c *condition) otherLanguage() error {
 				return c.errorAt(start, "write only the condition; to choose between two values write a ? b : c")
 			}
 			if unicode.IsDigit(r) && i+2 < len(c.text) && unicode.IsDigit(c.text[i+2]) && c.text[i+1] == ':' {
-				return c.errorAt(start, "hours are whole numbers: visit.hour >= 22 means from 22:00 on")
+				return c.errorAt(start, "hours are whole numbers: visit.hour >= 22 means from 22:00 on, and visit.hour * 100 + visit.minute >= 2230 from 22:30")
 			}
 			if unicode.IsDigit(r) && strings.HasPrefix(string(c.text[i+1:min(i+3, len(c.text))]), "..") {
 				return c.errorAt(start, "a range has two ends: write 8 <= visit.hour && visit.hour <= 20")
+			}
+			if unicode.IsDigit(r) && bareVersion.MatchString(string(c.text[start:])) {
+				return c.errorAt(start, `a version or an address is written in quotation marks, as in visit.app_version < "8.0.30"`)
 			}
 			if word == "in" && strings.HasPrefix(strings.TrimLeft(string(c.text[i+1:]), " "), "(") {
 				return c.errorAt(start, "a list needs square brackets: write in [ ], not in ( )")
@@ -112,7 +118,6 @@ var instead = map[string]string{
 	"day":        "write visit.weekday, or visit.date % 100 for the day of the month",
 	"month":      "write visit.date / 100 % 100",
 	"year":       "write visit.date / 10000",
-	"minute":     "write visit.time / 60 % 60",
 	"now":        "write visit.time",
 	"city":       "write visit.country or visit.region",
 	"mobile":     `write visit.device == "mobile"`,
@@ -125,7 +130,7 @@ var instead = map[string]string{
 	"request":    "the facts of a visit begin with visit., such as visit.path",
 	"tablet":     `write visit.device == "tablet"`,
 	"desktop":    `write visit.device == "desktop"`,
-	"version":    `write visit.browser_major or visit.os_major; for an app's, visit.user_agent.matches("MicroMessenger/[0-7][.]")`,
+	"version":    `write visit.app_version, visit.os_version or visit.browser_version, as in visit.app_version < "8.0.30"`,
 	"continent":  "write visit.country or visit.region",
 	"network":    `write visit.ip in lists.NAME, or inCIDR(visit.ip, "192.0.2.0/24")`,
 	"zone":       `times are in the domain's zone; write hour(visit.time, "Asia/Shanghai") for another zone`,
@@ -143,7 +148,7 @@ var synonyms = map[string]string{
 	"geo": "continent", "location": "continent", "asn": "network", "isp": "network", "timezone": "zone", "time_zone": "zone", "tz": "zone",
 	"clicks": "visits", "count": "visits", "hits": "visits", "quota": "visits", "hash_fragment": "fragment", "anchor": "fragment", "tls": "protocol", "https": "protocol",
 	"link.slug": "link", "link.url": "link", "link.host": "link", "link.domain": "link", "link.path": "link",
-	"isMobile": "is_mobile", "app_major": "version", "app_version": "version", "hostname": "domain", "params": "parameters", "query_params": "args",
+	"isMobile": "is_mobile", "app_major": "version", "os_minor": "version", "browser_minor": "version", "hostname": "domain", "params": "parameters", "query_params": "args",
 }
 
 // insteadOf returns what to write for a fact that does not exist, or "".
@@ -163,8 +168,15 @@ func insteadOf(fact string) string {
 
 // insteadOfCall says the same for functions.
 var insteadOfCall = map[string]string{
-	"int":          `strings are compared with strings: visit.query.value("n") == "4"`,
-	"uint":         `strings are compared with strings: visit.query.value("n") == "4"`,
+	"uint":         "write int",
+	"number":       "write int",
+	"parseInt":     "write int",
+	"toInt":        "write int",
+	"share":        `write hash(visit.cookie("id")) % 100 < 5 for five visitors of a hundred`,
+	"bucket":       `write hash(visit.cookie("id")) % 100 < 5 for five visitors of a hundred`,
+	"version":      `versions are compared as they are: visit.app_version < "8.0.30"`,
+	"semver":       `versions are compared as they are: visit.app_version < "8.0.30"`,
+	"getMinutes":   `write visit.minute, or minute(visit.time, "Asia/Shanghai")`,
 	"double":       "only whole numbers are supported",
 	"string":       "numbers are compared with numbers: visit.hour == 8",
 	"bool":         `strings are compared with strings: visit.query.value("on") == "true"`,
@@ -243,13 +255,13 @@ func insteadOfField(fact, field string) string {
 	case fact == "visit.platforms":
 		return fmt.Sprintf("; write %q in visit.platforms", field)
 	case field == "version" || field == "major":
-		return "; write visit.browser_major or visit.os_major"
+		return "; write visit.app_version, visit.os_version or visit.browser_version"
 	case field == "name":
 		return "; write " + fact
 	case field == "os":
 		return "; write visit.os"
 	case fact == "visit.referrer":
-		return `; write visit.referrer.startsWith("https://www.example.org/")`
+		return `; write visit.referrer_host == "example.org"`
 	case instead[field] != "" && (fact == "visit.date" || fact == "visit.time"):
 		return "; " + instead[field]
 	}

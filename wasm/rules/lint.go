@@ -45,6 +45,7 @@ var numbers = map[string]struct {
 	says string
 }{
 	"hour":          {domain{low: 0, high: 23}, "0 to 23"},
+	"minute":        {domain{low: 0, high: 59}, "0 to 59"},
 	"weekday":       {domain{low: 1, high: 7}, "1 to 7: Monday is 1, Sunday is 7"},
 	"date":          {domain{low: 1000_01_01, high: 9999_12_31}, "a date such as 20261001"},
 	"time":          {domain{low: 1e9, high: 1e11}, `Unix seconds, such as timestamp("2026-12-24T18:00:00+08:00")`},
@@ -121,6 +122,9 @@ func (n *linter) examine(e ast.Expr) map[string]domain {
 		if args[0].Kind() == ast.IdentKind && args[1].Kind() == ast.LiteralKind {
 			n.shape(args[0].AsIdent(), args[1], fmt.Sprint(args[1].AsLiteral().Value()))
 		}
+		if beginning, isText := literalOf(args[1]).(types.String); isText && textName(args[0]) == "visit.referrer" {
+			n.referrerBeginning(args[1], string(beginning))
+		}
 	case operators.In:
 		if args[1].Kind() == ast.IdentKind && args[1].AsIdent() == "visit.platforms" {
 			return one(args[0])
@@ -159,7 +163,7 @@ func (n *linter) both(e ast.Expr, left, right map[string]domain) map[string]doma
 	for _, sides := range [][2]map[string]domain{{left, right}, {right, left}} {
 		apps := slices.Concat(sides[0]["visit.platform"].words, sides[0]["app"].words)
 		if _, version := sides[1]["visit.browser_major"]; version && len(apps) > 0 && !slices.Contains(appBrowsers, apps[0]) {
-			n.warn(e, `visit.browser_major is the version of the browser inside %s; for the app's own, look in the user agent, as in visit.user_agent.matches("MicroMessenger/[0-7][.]")`, apps[0])
+			n.warn(e, `visit.browser_major is the version of the browser inside %s; for the app's own, write visit.app_version < "8.0.30"`, apps[0])
 		}
 	}
 	return joined
@@ -234,7 +238,11 @@ func (n *linter) compare(operator string, subject ast.Expr, literals []ast.Expr)
 		if number = subject.AsCall().FunctionName(); numbers[number].says == "" || subject.AsCall().Args()[0].Kind() != ast.IdentKind {
 			return nil
 		}
-		name = fmt.Sprintf("%s(%s, %v)", number, subject.AsCall().Args()[0].AsIdent(), subject.AsCall().Args()[1].AsLiteral())
+		args := subject.AsCall().Args()
+		name = fmt.Sprintf("%s(%s)", number, args[0].AsIdent())
+		if len(args) > 1 {
+			name = fmt.Sprintf("%s(%s, %v)", number, args[0].AsIdent(), args[1].AsLiteral())
+		}
 	default:
 		return nil
 	}
@@ -252,14 +260,13 @@ func (n *linter) compare(operator string, subject ast.Expr, literals []ast.Expr)
 				continue
 			}
 			if number == "date" {
-				_, err := time.Parse("20060102", fmt.Sprint(int64(literal)))
-				month, day := literal/100%100, literal%100
-				if err != nil && (operator == operators.Equals || month > 12 || day > 31) {
-					n.warn(e, "no visit has this value: that date does not exist")
-				}
+				n.date(e, operator, int64(literal))
 			}
 			all.low, all.high = min(all.low, d.low), max(all.high, d.high)
 		case types.String:
+			if f := factNamed(name); f != nil && f.version {
+				return nil // A version is neither one of some words nor in a range of numbers.
+			}
 			n.word(name, e, string(literal))
 			all.words = append(all.words, string(literal))
 		default:
@@ -267,6 +274,18 @@ func (n *linter) compare(operator string, subject ast.Expr, literals []ast.Expr)
 		}
 	}
 	return map[string]domain{name: all}
+}
+
+// date warns of a date that does not exist.
+func (n *linter) date(e ast.Expr, operator string, date int64) {
+	_, err := time.Parse("20060102", fmt.Sprint(date))
+	switch {
+	case err == nil:
+	case operator == operators.Equals:
+		n.warn(e, "no visit has this value: that date does not exist")
+	default:
+		n.warn(e, "that date does not exist; a date is written as year, month and day, such as 20261224")
+	}
 }
 
 // reach returns the numbers x for which x operator n holds.
@@ -305,17 +324,23 @@ func (n *linter) word(fact string, e ast.Expr, word string) {
 				n.warn(e, "no visit has this value: visit.platform is the app or crawler itself; write %q in visit.platforms", word)
 			}
 		}
-	case "visit.browser":
+	case "visit.browser", "visit.browser_family":
 		if name := browserNames[strings.ToLower(word)]; name != "" && name != word {
 			n.warn(e, "no visit has this value: the name is %q", name)
 		} else if word != "" && !useragent.Mentions(word) {
 			n.warn(e, "no browser is known by this name: `suodi filter run --ua` shows what a browser is called")
+		} else if fact == "visit.browser" {
+			n.browserName(e, word)
+		} else if family := visit.Family(word); family != word {
+			n.warn(e, "no visit has this value: the name is %q", family)
 		}
 	case "visit.language":
 		if primary, _, _ := strings.Cut(word, "-"); len(primary) > 3 || strings.Contains(word, "_") {
 			n.warn(e, `no visit has this value: visit.language is a code such as "en" or "zh-CN"`)
 		} else if word == "zh" {
 			n.warn(e, `hardly any visit has this value: browsers send zh-CN or zh-TW; write visit.language.startsWith("zh")`)
+		} else {
+			n.bareLanguage(e, word)
 		}
 	case "visit.requested_with":
 		if word != "" && word != "XMLHttpRequest" && !strings.Contains(word, ".") {

@@ -62,12 +62,29 @@ func (g *generator) listed(a value, s subject, items []ast.Expr) (code, error) {
 	var c code
 	c.add(s.ref)
 	c.i32(int32(at))
-	c.index(opCall, g.helper(helperListed))
+	call := helperCall{helper: helperListed, text: a.length(), probes: longestProbe(table[4:])}
+	for literal := range refs {
+		call.other = max(call.other, int64(len(literal)))
+	}
+	g.callHelper(&c, call)
 	if blank != nil {
 		c.add(blank)
 		c.op(opI32Or)
 	}
 	return c, nil
+}
+
+// longestProbe returns how many slots a search looks at until it finds a free one, at most.
+func longestProbe(slots []byte) (longest int64) {
+	taken := int64(0)
+	for at := 0; at < 2*len(slots); at += 4 { // twice, because a search goes on at the beginning
+		taken++
+		longest = max(longest, taken)
+		if binary.LittleEndian.Uint32(slots[at%len(slots):]) == 0 {
+			taken = 0
+		}
+	}
+	return longest
 }
 
 // hashText mixes eight bytes at a time; of the last ones, those that are missing are shifted out.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"errors"
 	"slices"
 
 	"cel.dev/cel-go/common/ast"
@@ -107,16 +108,20 @@ func (g *generator) not(e, operand ast.Expr) (value, error) {
 // logical generates && and ||. They evaluate their right side only if the left does not
 // decide; a left side that failed leaves the decision to the right.
 func (g *generator) logical(e ast.Expr, call ast.CallExpr) (value, error) {
-	args := call.Args()
-	v, err := g.truth(args[0])
-	if err != nil {
+	var sides []value
+	var errs []error
+	for _, arg := range call.Args() {
+		if g.searches.isAnswered(arg) {
+			continue
+		}
+		side, err := g.truth(arg)
+		sides, errs = append(sides, side), append(errs, err)
+	}
+	if err := errors.Join(errs...); err != nil {
 		return value{}, err
 	}
-	for _, arg := range args[1:] {
-		right, err := g.truth(arg)
-		if err != nil {
-			return value{}, err
-		}
+	v := sides[0]
+	for _, right := range sides[1:] {
 		left := v
 		v = value{kind: boolean, fallible: left.fallible || right.fallible}
 		if call.FunctionName() == operators.LogicalAnd {
@@ -215,6 +220,7 @@ func (g *generator) conditional(e ast.Expr, args []ast.Expr) (value, error) {
 	default:
 		v.kind, v.folded = text, yes.folded || no.folded
 		v.given = yes.given || no.given
+		v.extent = extent{most: max(yes.length().most, no.length().most)}
 		v.agent, v.browser, v.words = yes.agent || no.agent, yes.browser || no.browser, slices.Concat(yes.words, no.words)
 		if yes.code, err = g.text(yes); err != nil {
 			return value{}, err

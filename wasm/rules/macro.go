@@ -1,7 +1,9 @@
 package rules
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"cel.dev/cel-go/cel"
@@ -13,7 +15,7 @@ import (
 
 // maxExpanded is how many expressions one call of exists() or all(), with those nested in
 // it, may expand to.
-const maxExpanded = 4096
+const maxExpanded = 16 << 10
 
 // macros returns the macros of conditions: exists() and all() over a list written in the
 // condition, which expand to || and &&, and timestamp(), which becomes a number.
@@ -76,6 +78,9 @@ func instant(eh parser.ExprHelper, _ ast.Expr, args []ast.Expr) (ast.Expr, *cel.
 	}
 	text, ok := args[0].AsLiteral().(types.String)
 	at, err := time.Parse(time.RFC3339, string(text))
+	if parsing, isParsing := errors.AsType[*time.ParseError](err); isParsing && strings.Contains(parsing.Message, "out of range") {
+		return nil, eh.NewError(args[0].ID(), fmt.Sprintf("%s does not exist%s", quote(string(text)), parsing.Message))
+	}
 	if !ok || err != nil || at.Nanosecond() != 0 {
 		return nil, eh.NewError(args[0].ID(), fmt.Sprintf("%v is not a date and time with a zone; write %s, or compare visit.date and visit.hour, which are in the domain's zone",
 			quote(fmt.Sprint(args[0].AsLiteral().Value())), example))

@@ -44,6 +44,12 @@ func (c *condition) misused(e ast.Expr, call ast.CallExpr) error {
 			}
 		}
 	}
+	if err := c.comparesVersionWithNumber(args); err != nil {
+		return err
+	}
+	if name == "hash" && len(args) == 1 && selected(args[0]) == "visit.ip" {
+		return c.errorf(e, "hash takes a string; for a share of the visitors by address and browser, write %s", "visit.visitor % 100 < 5")
+	}
 	compares := name == operators.Equals || name == operators.NotEquals || slices.Contains(orders, name)
 	for i, arg := range args {
 		for j, other := range args {
@@ -73,6 +79,21 @@ func (c *condition) misused(e ast.Expr, call ast.CallExpr) error {
 		}
 	}
 	return c.comparesAddress(name, args)
+}
+
+// comparesVersionWithNumber refuses a version beside a number, which cannot tell 8.10 from 8.1.
+func (c *condition) comparesVersionWithNumber(args []ast.Expr) error {
+	for i, arg := range args {
+		f := factNamed(selected(arg))
+		if f == nil || !f.version || len(args) != 2 {
+			continue
+		}
+		switch other := args[1-i]; literalOf(other).(type) {
+		case types.Int, types.Double:
+			return c.errorf(other, `a version is written in quotation marks, as in %s < "16.4"`, f.name)
+		}
+	}
+	return nil
 }
 
 // selected returns the fact that an unchecked expression names, or "".

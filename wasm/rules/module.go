@@ -1,9 +1,11 @@
 package rules
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"suodi/wasm/abi"
+	"suodi/wasm/meter"
 )
 
 // The layout of the module's memory. The buffer does not begin at 0, which is the null
@@ -87,6 +89,7 @@ type module struct {
 	data      []byte // at dataAddress
 	tables    []byte // at tableAddress
 	custom    []byte // the manifest
+	claim     int64  // the fuel that it needs; 0: no more than any filter gets
 }
 
 // encode returns the module in the binary format of the core specification,
@@ -134,6 +137,10 @@ func (m *module) encode() []byte {
 	}
 	if len(segments) > 0 {
 		b = appendSection(b, sectionData, vector(segments))
+	}
+	if m.claim > 0 {
+		claim := binary.LittleEndian.AppendUint64(appendName(nil, meter.ClaimSection), uint64(m.claim))
+		b = appendSection(b, sectionCustom, claim)
 	}
 	return appendSection(b, sectionCustom, append(appendName(nil, abi.ManifestSection), m.custom...))
 }

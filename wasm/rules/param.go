@@ -134,18 +134,22 @@ func (g *generator) param(e ast.Expr, name string) (value, error) {
 	}
 	g.depends = true
 	v := value{expr: e}
-	v.code = g.read(opI32Load, abi.OffParams)
-	v.code.i32(int32(key))
-	h := helperParamText
+	h, result := helperParamText, i32
 	switch p.Type {
 	case "int":
-		v.kind, h = integer, helperParamInt
+		v.kind, h, result = integer, helperParamInt, i64
 	case "bool":
 		v.kind, h = boolean, helperParamBool
 	default:
 		v.kind, v.given = text, true
 	}
-	v.code.index(opCall, g.helper(h))
+	v.extent = extent{most: abi.MaxParams}
+	v.code = g.once(name, result, func() code {
+		c := g.read(opI32Load, abi.OffParams)
+		c.i32(int32(key))
+		g.callHelper(&c, helperCall{helper: h, text: v.extent, other: int64(key >> 16)})
+		return c
+	})
 	return v, nil
 }
 

@@ -83,7 +83,7 @@ func compilePattern(expression string, work *int) (*pattern, error) {
 	}
 	columns := a.columns
 	if size := patternRows + 2*columns*len(rows); size > maxPattern {
-		return nil, fmt.Errorf("the pattern needs %d states, a table of %d bytes; the limit is %d: simplify it, or use contains", len(rows), size, maxPattern)
+		return nil, fmt.Errorf("the pattern needs %d states, a table of %d bytes; the limit is %d: simplify it, or for many names write [\"a\", \"b\"].exists(name, visit.user_agent.contains(name))", len(rows), size, maxPattern)
 	}
 	p := &pattern{table: make([]byte, patternRows), start: start}
 	p.prefix, p.whole = program.Prefix()
@@ -111,6 +111,57 @@ func (p *pattern) matches(s string) bool {
 		next(int(columns) - 1)
 	}
 	return row == rowMatch
+}
+
+// after returns the row that follows another for a byte.
+func (p *pattern) after(row uint16, b byte) uint16 {
+	return binary.LittleEndian.Uint16(p.table[patternRows+2*(int(row)+int(p.table[b])):])
+}
+
+// beginning returns what every text begins with of which the pattern reads more than that.
+func (p *pattern) beginning() string {
+	const longest = 256 // A pattern such as ^a*$ has no end of it.
+	var beginning []byte
+	for row := p.start; len(beginning) < longest; {
+		var readOn []byte
+		for b := range 256 {
+			if p.after(row, byte(b)) < rowNever {
+				readOn = append(readOn, byte(b))
+			}
+		}
+		if len(readOn) != 1 {
+			break
+		}
+		beginning = append(beginning, readOn[0])
+		row = p.after(row, readOn[0])
+	}
+	return string(beginning)
+}
+
+// longestRead returns how many bytes the pattern reads at most, unless it can read any number.
+func (p *pattern) longestRead() (bytes int64, isBounded bool) {
+	const visiting = -1
+	columns := int(binary.LittleEndian.Uint16(p.table[patternColumns:]))
+	known := map[uint16]int64{rowMatch: 0, rowNever: 0}
+	var from func(row uint16) int64
+	from = func(row uint16) int64 {
+		if longest, isKnown := known[row]; isKnown {
+			return longest
+		}
+		known[row] = visiting
+		longest := int64(0)
+		for column := range columns - 1 {
+			rest := from(binary.LittleEndian.Uint16(p.table[patternRows+2*(int(row)+column):]))
+			if rest == visiting {
+				return visiting
+			}
+			longest = max(longest, rest+1)
+		}
+		known[row] = longest
+		return longest
+	}
+	bytes = from(p.start)
+	return bytes, bytes != visiting
 }
 
 // matches generates text.matches("…").
@@ -148,19 +199,21 @@ func (g *generator) matches(a, b value) (code, error) {
 		return c, nil
 	}
 	if p.whole && !a.folded {
-		return g.textCall(helperContains, a, value{kind: text, expr: b.expr, literal: types.String(p.prefix)})
+		return g.contains(a, value{kind: text, expr: b.expr, literal: types.String(p.prefix)})
 	}
 	at, err := g.table(p.table)
 	if err != nil {
 		return nil, g.errorf(b.expr, "%v", err)
 	}
+	reading := helperCall{helper: helperMatches.foldedIf(a.folded), text: a.length()}
+	if steps, isBounded := p.longestRead(); isBounded {
+		reading.text = extent{most: min(steps, reading.text.most)}
+	} else if a.fact != nil {
+		reading.beginning = p.beginning()
+	}
 	if len(p.prefix) < minPrefix || a.folded {
-		h := helperMatches
-		if a.folded {
-			h = helperFoldMatches
-		}
 		c.i32(int32(at))
-		c.index(opCall, g.helper(h))
+		g.callHelper(&c, reading)
 		return c, nil
 	}
 	prepare, get := g.hold(value{code: c}, i32)
@@ -170,11 +223,11 @@ func (g *generator) matches(a, b value) (code, error) {
 	}
 	prepare.add(get)
 	prepare.i32(int32(prefix))
-	prepare.index(opCall, g.helper(helperContains))
+	g.callHelper(&prepare, helperCall{helper: helperScan, text: a.length(), other: int64(len(p.prefix))})
 	prepare.open(opIf, i32)
 	prepare.add(get)
 	prepare.i32(int32(at))
-	prepare.index(opCall, g.helper(helperMatches))
+	g.callHelper(&prepare, reading)
 	prepare.op(opElse)
 	prepare.i32(0)
 	prepare.op(opEnd)

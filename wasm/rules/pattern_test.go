@@ -114,7 +114,7 @@ func TestPatternsThatAreRefused(t *testing.T) {
 		`(`:            "not a regular expression: missing closing ): \"(\"",
 		`a**`:          "not a regular expression: invalid nested repetition operator: \"**\"",
 		`(?=a)`:        "not a regular expression: invalid or unsupported Perl syntax: \"(?=\"",
-		`a.{30}`:       "the pattern needs more than 2000 states: simplify it, or use contains",
+		`a.{30}`:       "the pattern needs more than 2000 states: simplify it, or for many names",
 		`\pL{200}`:     "the pattern needs",
 		`a{150}`:       "",
 		`.{900}.{900}`: "the pattern needs",

@@ -28,69 +28,51 @@ func (g *generator) queryValue(e ast.Expr, call ast.CallExpr) (value, error) {
 	if err != nil {
 		return value{}, g.errorf(name.expr, "%v", err)
 	}
-	v := value{kind: text, expr: e, given: true, escaped: true}
-	v.code.add(query.code)
-	v.code.i32(int32(wanted))
-	v.code.index(opCall, g.helper(helperQuery))
+	v := value{kind: text, expr: e, given: true, escaped: true, extent: query.extent}
+	v.code = g.once("query "+key, i32, func() (c code) {
+		c.add(query.code)
+		c.i32(int32(wanted))
+		g.callHelper(&c, helperCall{helper: helperQuery, text: query.extent, other: int64(len(key) + 1)})
+		return c
+	})
 	return v, nil
 }
 
 // queryHelper searches the query a for the pair that begins with b, "name=", and returns
 // the rest of the pair.
 func queryHelper(f *function, same uint32) {
-	p, end, start := f.local(i32), f.local(i32), f.local(i32)
 	c := &f.body
-	c.offset(paramA)
-	c.index(opLocalTee, p)
-	c.length(paramA, false)
-	c.op(opI32Add)
-	c.index(opLocalSet, end)
-
-	c.open(opLoop, none) // p is where a pair begins
-	c.get(end, p)
-	c.op(opI32Sub)
-	c.length(paramB, false)
-	c.op(opI32LtU)
-	c.answer(0)
-	c.get(p, paramB)
-	c.index(opCall, same)
-	c.open(opIf, none)
-	c.get(p)
-	c.length(paramB, false)
-	c.op(opI32Add)
-	c.index(opLocalTee, start)
-	c.index(opLocalSet, p)
-	c.open(opBlock, none)
-	c.open(opLoop, none)
-	c.get(p, end)
-	c.op(opI32Eq)
-	c.index(opBrIf, 1)
-	c.at(opI32Load8, p, 0)
-	c.i32('&')
-	c.op(opI32Eq)
-	c.index(opBrIf, 1)
-	c.advance(p, 1)
-	c.index(opBr, 0)
-	c.op(opEnd, opEnd)
-	c.get(p, start)
-	c.op(opI32Sub)
-	c.i32(16)
-	c.op(opI32Shl)
-	c.get(start)
-	c.op(opI32Or, opReturn, opEnd)
-
-	c.open(opLoop, none) // to the next pair
-	c.get(p, end)
-	c.op(opI32Eq)
-	c.answer(0)
-	c.at(opI32Load8, p, 0)
-	c.advance(p, 1)
-	c.i32('&')
-	c.op(opI32Ne)
-	c.index(opBrIf, 0)
-	c.op(opEnd)
-	c.index(opBr, 0)
-	c.op(opEnd)
+	query := newTextReader(f, paramA, false)
+	pair, end, value := f.local(i32), f.local(i32), f.local(i32)
+	answerValue := func() {
+		c.compare(end, opI32Sub, value)
+		c.i32(16)
+		c.op(opI32Shl)
+		c.sum(query.begin, value)
+		c.op(opI32Or, opReturn)
+	}
+	c.while(func() { c.compare(pair, opI32LtU, query.length) }, func() {
+		c.while(func() {
+			c.compare(end, opI32LtU, query.length)
+			query.at(end)
+			c.i32('&')
+			c.op(opI32Ne, opI32And)
+		}, func() { c.advance(end, 1) })
+		c.get(end, pair)
+		c.length(paramB, false)
+		c.op(opI32Add)
+		c.index(opLocalTee, value)
+		c.op(opI32GeU)
+		c.then(func() {
+			c.sum(query.begin, pair)
+			c.get(paramB)
+			c.index(opCall, same)
+			c.then(answerValue)
+		})
+		c.advance(end, 1)
+		c.get(end)
+		c.set(pair)
+	})
 	c.i32(0)
 }
 

@@ -1,13 +1,10 @@
 package rules
 
 import (
-	"errors"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
@@ -20,17 +17,21 @@ const (
 	MaxSource = 256 << 10 // the YAML text
 	MaxRules  = 256       // rules
 	MaxTests  = 1024      // tests
-	MaxWhen   = 4 << 10   // one condition
+	MaxWhen   = 16 << 10  // one condition
 	MaxReason = 500       // a reason in one language
 	MaxURL    = 2 << 10   // a route's URL
 	MaxName   = 200       // the name of a rule or test
 )
+
+// releasedMaxWhen is the longest condition that version 0.3 accepted.
+const releasedMaxWhen = 4 << 10
 
 // RuleSet is a parsed rule set; only Parse makes one. Its conditions are not checked yet:
 // Compile does that.
 type RuleSet struct {
 	Name   string
 	Fail   abi.FailMode // "" = open
+	Paths  string       // abi.AllPaths, or "links"; "" is the latter, but may be an oversight
 	Params map[string]abi.Param
 	Rules  []Rule
 	Tests  []Case
@@ -50,7 +51,10 @@ type Rule struct {
 	Limit abi.Counted
 	Line  int // where it begins in the source
 
-	when, to *yaml.Node
+	when, to, limit *yaml.Node
+	answer          *answerSource
+	hasBy           bool
+	isFaulty        bool // its fields have errors
 }
 
 // maxTitle is how much of a condition is used as a rule's name, in code points.
@@ -71,6 +75,15 @@ func (r *Rule) title() string {
 // Parse reads a rule set. Its errors are of type *Error, several joined; Errors returns
 // them one by one.
 func Parse(text []byte) (*RuleSet, error) {
+	rs, err := parse(text)
+	if err != nil {
+		return nil, err
+	}
+	return rs, nil
+}
+
+// parse is Parse, but returns with the errors what could be read, if anything.
+func parse(text []byte) (*RuleSet, error) {
 	r := &reader{source: newSource("")}
 	switch {
 	case len(text) > MaxSource:
@@ -97,6 +110,11 @@ func Parse(text []byte) (*RuleSet, error) {
 				rs.Fail = []abi.FailMode{abi.FailOpen, abi.FailClosed}[i]
 			}
 		},
+		"paths": func(n *yaml.Node) {
+			if r.choice(n, "paths", "links", abi.AllPaths) >= 0 {
+				rs.Paths = n.Value
+			}
+		},
 		"params": func(n *yaml.Node) { rs.Params = r.params(n) },
 		"rules": func(n *yaml.Node) {
 			r.list(n, "rules", MaxRules, func(item *yaml.Node) { rs.Rules = append(rs.Rules, r.rule(item)) })
@@ -118,10 +136,7 @@ func Parse(text []byte) (*RuleSet, error) {
 			r.canonical(rs.Params, &rs.Tests[i])
 		}
 	}
-	if err := r.err(); err != nil {
-		return nil, err
-	}
-	return rs, nil
+	return rs, r.err()
 }
 
 // verdicts are the values of "then" and "expect".
@@ -129,9 +144,11 @@ var verdicts = []string{"pass", "allow", "deny", "guide", "route"}
 
 // rule reads one rule.
 func (r *reader) rule(n *yaml.Node) Rule {
-	rule := Rule{Line: n.Line}
+	rule := Rule{Line: n.Line, answer: &answerSource{}}
+	errorsBefore := len(r.errs)
+	hasAction := false
 	var reason, to, page *yaml.Node
-	ok := r.mapping(n, "a rule", map[string]field{
+	ok := r.mapping(n, "a rule", r.answerFields(rule.answer, map[string]field{
 		"name": func(n *yaml.Node) { rule.Name = r.text(n, "name", MaxName) },
 		"when": func(n *yaml.Node) {
 			rule.when = n
@@ -142,12 +159,16 @@ func (r *reader) rule(n *yaml.Node) Rule {
 			rule.When = r.text(n, "when", MaxWhen)
 		},
 		"then": func(n *yaml.Node) {
-			if i := r.choice(n, "then", append(slices.Clone(verdicts[1:]), "log")...); i >= 0 {
-				rule.Then = abi.Action(i + 1)
+			if i := r.choice(n, "then", append(slices.Clone(verdicts), "log")...); i >= 0 {
+				rule.Then, hasAction = abi.Action(i), true
 			}
 		},
-		"limit": func(n *yaml.Node) { r.limit(n, &rule.Limit) },
+		"limit": func(n *yaml.Node) {
+			rule.limit = n
+			r.limit(n, &rule.Limit)
+		},
 		"by": func(n *yaml.Node) {
+			rule.hasBy = true
 			if i := r.choice(n, "by", "all", "address", "network"); i > 0 {
 				rule.Limit.By = n.Value
 			}
@@ -160,12 +181,15 @@ func (r *reader) rule(n *yaml.Node) Rule {
 				rule.Page = abi.PageNotFound
 			}
 		},
-	})
+	}))
+	if hasAction {
+		r.checkAnswer(rule.answer, rule.Then)
+	}
 	switch {
 	case !ok:
 	case rule.when == nil:
 		r.fail(n, `a rule needs "when"`)
-	case rule.Then == abi.Pass:
+	case !hasAction:
 		if !hasKey(n, "then") {
 			r.fail(n, `a rule needs "then"`)
 		}
@@ -173,8 +197,8 @@ func (r *reader) rule(n *yaml.Node) Rule {
 		r.fail(n, `"by" says whose visits a limit counts; add a limit, such as limit: 500/hour`)
 	case rule.Limit.Exact && (rule.Limit.By != "" || rule.Limit.Seconds < 60):
 		r.fail(n, `"exact" makes all edges share a limit; it needs a limit per minute, hour or day, without "by"`)
-	case rule.Then == abi.Allow && hasKey(n, "limit"):
-		r.fail(n, "allow cannot have a limit; only deny, guide, route and log can: they apply to the visits beyond it")
+	case (rule.Then == abi.Allow || rule.Then == abi.Pass) && hasKey(n, "limit"):
+		r.fail(n, "%s cannot have a limit; only deny, guide, route and log can: they apply to the visits beyond it", rule.Then)
 	case rule.Then == abi.Count: // it may have what it will need once it does more
 	case reason != nil && rule.Then != abi.Deny && rule.Then != abi.Guide:
 		r.fail(reason, "only deny and guide show a reason, not %s", rule.Then)
@@ -182,9 +206,14 @@ func (r *reader) rule(n *yaml.Node) Rule {
 		r.fail(page, "only deny shows another page, not %s", rule.Then)
 	case to != nil && rule.Then != abi.Route:
 		r.fail(to, "only route goes to a URL, not %s", rule.Then)
+	case page != nil && rule.answer.statusAt != nil:
+		r.fail(page, "page and status cannot be used together; status: 404 shows the same page")
+	case to == nil && rule.Then == abi.Route && !rule.answer.isEmpty():
+		r.fail(n, `route needs "to", the URL; to keep the link's own destination, write then: pass`)
 	case to == nil && rule.Then == abi.Route:
 		r.fail(n, `route needs "to", the URL`)
 	}
+	rule.isFaulty = len(r.errs) > errorsBefore || len(r.errs) == maxErrors
 	return rule
 }
 
@@ -219,7 +248,7 @@ func (r *reader) reason(n *yaml.Node) abi.Text {
 	return t
 }
 
-// url reads the URL of a route. The edge checks it again as any destination.
+// url reads the URL of a route.
 func (r *reader) url(n *yaml.Node) string {
 	s := r.text(n, "to", MaxURL)
 	if s == "" {
@@ -229,29 +258,6 @@ func (r *reader) url(n *yaml.Node) string {
 		r.fail(n, "to: %v", err)
 	}
 	return s
-}
-
-func checkURL(s string) error {
-	s, ok := exampleURL(s)
-	switch {
-	case !ok:
-		return errors.New("placeholders can only come after the host and a slash: https://example.com/{slug}")
-	case strings.ContainsAny(s, "{}"):
-		return errors.New("a placeholder is a name in braces, such as {slug}; braces in the URL itself are written %7B and %7D")
-	}
-	if strings.ContainsFunc(s, func(c rune) bool { return c == '\\' || unicode.IsControl(c) || unicode.IsSpace(c) }) {
-		return errors.New("a URL cannot contain white space, control characters or backslashes")
-	}
-	u, err := url.Parse(s)
-	switch {
-	case err != nil:
-		return errors.New("not a URL")
-	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		return errors.New("must be a complete http or https URL")
-	case u.User != nil:
-		return errors.New("a URL cannot contain a user name or password")
-	}
-	return nil
 }
 
 func hasKey(n *yaml.Node, key string) bool {

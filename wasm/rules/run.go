@@ -55,7 +55,7 @@ func (rs *RuleSet) Test(ctx context.Context, m *Module, platforms Platforms, cla
 			failures = append(failures, failure)
 			continue
 		}
-		failure.Want, failure.Got = c.outcome(m, verdict, url)
+		failure.Want, failure.Got = c.outcome(m, &v, verdict, url)
 		if failure.Want != failure.Got {
 			failures = append(failures, failure)
 		}
@@ -65,7 +65,8 @@ func (rs *RuleSet) Test(ctx context.Context, m *Module, platforms Platforms, cla
 
 // outcome describes the expected and the actual result in texts that differ exactly if
 // the test fails.
-func (c *Case) outcome(m *Module, verdict abi.Verdict, url string) (want, got string) {
+func (c *Case) outcome(m *Module, v *abi.Visit, verdict abi.Verdict, url string) (want, got string) {
+	verdict, answer := answerOf(&m.Manifest, verdict)
 	want, got = c.Expect.String(), verdict.Action().String()
 	code := verdict.Code()
 	reason := m.Manifest.Codes[strconv.Itoa(int(code))]
@@ -96,7 +97,19 @@ func (c *Case) outcome(m *Module, verdict abi.Verdict, url string) (want, got st
 		want += " to " + c.to
 		got += " to " + url
 	}
-	return want, got
+	// What is too long is not added, as on an edge.
+	added, _ := abi.AppendQuery(make([]byte, 0, abi.MaxAdded), []byte(answer.Add), v, c.params)
+	wantAnswer, gotAnswer := c.answer.describe(answer, string(added))
+	return want + wantAnswer, got + gotAnswer
+}
+
+// answerOf splits a verdict of a compiled rule set into its own part and its answer.
+func answerOf(manifest *abi.Manifest, verdict abi.Verdict) (abi.Verdict, abi.Answer) {
+	verdict, number := verdict.CutAnswer()
+	if number == 0 {
+		return verdict, abi.Answer{}
+	}
+	return verdict, manifest.Answers[number-1]
 }
 
 // instance runs one module. Only one goroutine at a time may use it.
@@ -152,7 +165,8 @@ func (i *instance) call(ctx context.Context, v *abi.Visit, manifest *abi.Manifes
 	if verdict.Action() != abi.Route {
 		return verdict, "", nil
 	}
-	url, ok := i.memory.Read(verdict.Address(), verdict.Length())
+	route, _ := verdict.CutAnswer()
+	url, ok := i.memory.Read(route.Address(), route.Length())
 	if !ok {
 		return verdict, "", errors.New("the route's URL is out of bounds")
 	}

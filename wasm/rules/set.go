@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"errors"
+
 	"cel.dev/cel-go/common/ast"
 
 	"suodi/wasm/abi"
@@ -28,16 +30,18 @@ func (g *generator) intersects(a, b value) (code, error) {
 		return c, nil
 	}
 	var mask abi.Set
+	var errs []error
 	for _, e := range b.items {
 		item, err := g.value(e)
 		if err != nil {
 			return nil, err
 		}
 		n, err := g.platformNumber(item)
-		if err != nil {
-			return nil, err
-		}
+		errs = append(errs, err)
 		mask.Add(n)
+	}
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
 	}
 	words := 0
 	for i, word := range mask {
@@ -111,12 +115,7 @@ func (g *generator) size(e, operand ast.Expr) (value, error) {
 		if err := g.checkAgentLength(v); err != nil {
 			return value{}, err
 		}
-		ref, err := g.text(v)
-		if err != nil {
-			return value{}, err
-		}
-		result.code.add(ref)
-		result.code.index(opCall, g.helper(helperRunes))
+		return g.numberOf(e, v, helperRunes)
 	default:
 		return value{}, g.errorf(v.expr, "not supported: size of %s", v.kind)
 	}

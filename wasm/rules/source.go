@@ -12,6 +12,8 @@ import (
 // points.
 type place struct{ line, column int }
 
+func placeOf(n *yaml.Node) place { return place{n.Line, n.Column} }
+
 // source is a rule set's text by lines.
 type source struct {
 	lines [][]rune

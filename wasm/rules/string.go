@@ -77,7 +77,7 @@ func (g *generator) textMembership(a, list value) (code, error) {
 			return nil, err
 		}
 		if a.folded {
-			return g.textCall(helperEqual, value{kind: text, folded: true, code: s.ref}, item)
+			return g.textCall(helperEqual, value{kind: text, folded: true, code: s.ref, extent: a.extent}, item)
 		}
 		return s.compare(g, opI32Eq, item, literal)
 	}
@@ -96,7 +96,7 @@ func (g *generator) inTags(a, tags value) (code, error) {
 		return nil, g.errorf(a.expr, "must be a tag in quotation marks")
 	}
 	a.literal = types.String("\n" + tag + "\n")
-	return g.textCall(helperContains, value{kind: text, expr: tags.expr, code: tags.code}, a)
+	return g.contains(value{kind: text, expr: tags.expr, code: tags.code, extent: tags.extent}, a)
 }
 
 // numberTest generates the test whether the platform, device or country that get leaves
@@ -150,7 +150,7 @@ func (s subject) compare(g *generator, lengths opcode, v value, literal string) 
 			return nil, err
 		}
 		c.add(s.ref, ref)
-		c.index(opCall, g.helper(helperSame))
+		g.callHelper(&c, helperCall{helper: helperSame, text: v.length(), other: int64(len(literal))})
 	}
 	c.op(opElse)
 	c.i32(0)
@@ -202,11 +202,14 @@ func (g *generator) search(name string, a, b value) (code, error) {
 		test, err := s.compare(g, opI32GeU, b, literal)
 		return append(s.prepare, test...), err
 	}
-	return g.textCall(map[string]helper{"startsWith": helperPrefix, "endsWith": helperSuffix, "contains": helperContains}[name], a, b)
+	if name == "contains" {
+		return g.contains(a, b)
+	}
+	return g.textCall(map[string]helper{"startsWith": helperPrefix, "endsWith": helperSuffix}[name], a, b)
 }
 
-// textCall generates the call of a helper with two strings.
-func (g *generator) textCall(h helper, a, b value) (code, error) {
+// textCall generates the call of a helper with two strings, and the address of its table if it has one.
+func (g *generator) textCall(h helper, a, b value, table ...uint32) (code, error) {
 	first, err := g.text(a)
 	if err != nil {
 		return nil, err
@@ -215,11 +218,11 @@ func (g *generator) textCall(h helper, a, b value) (code, error) {
 	if err != nil {
 		return nil, err
 	}
-	if a.folded || b.folded {
-		h += folding
-	}
 	var c code
 	c.add(first, second)
-	c.index(opCall, g.helper(h))
+	for _, address := range table {
+		c.i32(int32(address))
+	}
+	g.callHelper(&c, helperCall{helper: h.foldedIf(a.folded || b.folded), text: a.length(), other: b.length().most})
 	return c, nil
 }

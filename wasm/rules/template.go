@@ -1,11 +1,16 @@
 package rules
 
 import (
+	"errors"
 	"fmt"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
+
+	"gopkg.in/yaml.v3"
 
 	"suodi/wasm/abi"
 )
@@ -13,10 +18,12 @@ import (
 // placeholder matches a placeholder of a URL template.
 var placeholder = regexp.MustCompile(`\{[^{}]*\}`)
 
+var groupNumber = regexp.MustCompile(`^[1-9]$`)
+
 // route returns the verdict of a route after checking the placeholders of its URL, which
 // the host replaces.
 func (g *generator) route(rule *Rule) (abi.Verdict, error) {
-	to, err := g.groups(rule)
+	to, err := g.template("to", rule.to, func(text string) string { return text })
 	if err != nil {
 		return 0, err
 	}
@@ -25,97 +32,145 @@ func (g *generator) route(rule *Rule) (abi.Verdict, error) {
 		return 0, g.errorAt(0, "%v", err)
 	}
 	address, length := visitAddress+ref&0xffff, ref>>16
-	found := placeholder.FindAllStringIndex(rule.To, -1)
-	if len(found) == 0 {
+	if !strings.Contains(to, "{") {
 		return abi.NewRoute(address, length), nil
-	}
-	if len(found) > abi.MaxPlaceholders {
-		offset := utf8.RuneCountInString(rule.To[:found[abi.MaxPlaceholders][0]])
-		return 0, g.source.errorAt(g.source.within(rule.to, offset), "to: %d placeholders; the limit is %d", len(found), abi.MaxPlaceholders)
-	}
-	for _, at := range found {
-		name := rule.To[at[0]+1 : at[1]-1]
-		offset := utf8.RuneCountInString(rule.To[:at[0]])
-		fail := func(format string, args ...any) error {
-			return g.source.errorAt(g.source.within(rule.to, offset), "to: "+format, args...)
-		}
-		if param, ok := strings.CutPrefix(name, "params."); ok {
-			p, ok := g.params[param]
-			switch {
-			case !ok:
-				return 0, fail("unknown parameter %s%s", quote(param), didYouMean(param, keys(g.params)))
-			case p.Secret:
-				return 0, fail("parameter %q is secret, and a URL would reveal it", param)
-			}
-			continue
-		}
-		if groupNumber.MatchString(name) {
-			continue
-		}
-		if abi.IsPart(name) {
-			g.needs |= abi.FactPath
-			continue
-		}
-		fact, ok := abi.PlaceholderFact(name)
-		if !ok {
-			known := abi.Placeholders()
-			for _, param := range keys(g.params) {
-				known = append(known, "params."+param)
-			}
-			if plain := strings.TrimPrefix(name, "visit."); slices.Contains(known, plain) {
-				return 0, fail("unknown placeholder {%s}; did you mean {%s}?", name, plain)
-			}
-			return 0, fail("unknown placeholder {%s}%s", name, didYouMean(name, known))
-		}
-		g.needs |= fact
 	}
 	return abi.NewTemplate(address, length), nil
 }
 
-var groupNumber = regexp.MustCompile(`^[1-9]$`)
+// template returns the text of a field as a template for the host, with what is between its placeholders encoded.
+func (g *generator) template(field string, n *yaml.Node, encode func(string) string) (string, error) {
+	var template strings.Builder
+	found := placeholder.FindAllStringIndex(n.Value, -1)
+	done := 0
+	for i, at := range found {
+		name, err := g.placeholder(n.Value[at[0]+1 : at[1]-1])
+		if i == abi.MaxPlaceholders {
+			err = fmt.Errorf("%d placeholders; the limit is %d", len(found), abi.MaxPlaceholders)
+		}
+		if err != nil {
+			offset := utf8.RuneCountInString(n.Value[:at[0]])
+			return "", g.source.errorAt(g.source.within(n, offset), "%s: %v", field, err)
+		}
+		template.WriteString(encode(n.Value[done:at[0]]) + "{" + name + "}")
+		done = at[1]
+	}
+	return template.String() + encode(n.Value[done:]), nil
+}
 
-// groups replaces {1} and the like by the groups of the pattern in the condition that has them.
-func (g *generator) groups(rule *Rule) (to string, err error) {
-	to = placeholder.ReplaceAllStringFunc(rule.To, func(name string) string {
-		if !groupNumber.MatchString(name[1 : len(name)-1]) {
-			return name
+// placeholder checks a placeholder, and returns the name that the host knows it by.
+func (g *generator) placeholder(name string) (string, error) {
+	if param, isParam := strings.CutPrefix(name, "params."); isParam {
+		p, declared := g.params[param]
+		switch {
+		case !declared:
+			return "", fmt.Errorf("unknown parameter %s%s", quote(param), didYouMean(param, keys(g.params)))
+		case p.Secret:
+			return "", fmt.Errorf("parameter %q is secret, and a URL would reveal it", param)
 		}
-		number := int(name[1] - '0')
-		having := slices.DeleteFunc(slices.Clone(g.matched), func(p abi.Pattern) bool {
-			expression, bad := regexp.Compile(p.Matches)
-			return bad != nil || expression.NumSubexp() < number
-		})
-		offset := utf8.RuneCountInString(rule.To[:strings.Index(rule.To, name)])
-		if len(having) > 1 { // which of them matches a visit is not known here
-			err = g.source.errorAt(g.source.within(rule.to, offset), "to: several patterns in the condition have the group %s; write one rule for each, or (?:…) for groups that the URL does not need", name)
-			return name
-		}
-		if len(having) == 0 {
-			err = g.source.errorAt(g.source.within(rule.to, offset), `to: %s is a group of a pattern in the condition, as in visit.path.matches("^/docs/(.*)"); the condition has no such group`, name)
-			return name
-		}
-		p := having[0]
-		at := slices.IndexFunc(g.patterns, func(other abi.Pattern) bool {
-			return other.Of == p.Of && other.Matches == p.Matches && other.Decoded == p.Decoded
-		})
-		if at < 0 && len(g.patterns) == abi.MaxPatterns {
-			err = g.source.errorAt(g.source.within(rule.to, offset), "to: %s is a group of pattern number %d; the URLs of one rule set can use groups from %d patterns, so put this rule in another one", name, abi.MaxPatterns+1, abi.MaxPatterns)
-			return name
-		}
-		if at < 0 {
-			at, g.patterns = len(g.patterns), append(g.patterns, p)
-		}
-		return fmt.Sprintf("{group.%d.%d}", at, number)
+		return name, nil
+	}
+	if groupNumber.MatchString(name) {
+		return g.group(int(name[0] - '0'))
+	}
+	if abi.IsPart(name) {
+		g.needs |= abi.FactPath
+		return name, nil
+	}
+	if fact, isFact := abi.PlaceholderFact(name); isFact {
+		g.needs |= fact
+		return name, nil
+	}
+	known := abi.Placeholders()
+	for _, param := range keys(g.params) {
+		known = append(known, "params."+param)
+	}
+	if plain := strings.TrimPrefix(name, "visit."); slices.Contains(known, plain) {
+		return "", fmt.Errorf("unknown placeholder {%s}; did you mean {%s}?", name, plain)
+	}
+	return "", fmt.Errorf("unknown placeholder {%s}%s", name, didYouMean(name, known))
+}
+
+// group returns the placeholder for a group of the pattern in the condition that has it.
+func (g *generator) group(number int) (string, error) {
+	having := slices.DeleteFunc(slices.Clone(g.matched), func(p abi.Pattern) bool {
+		expression, err := regexp.Compile(p.Matches)
+		return err != nil || expression.NumSubexp() < number
 	})
-	return to, err
+	if len(having) > 1 { // Which of them matches a visit is not known here.
+		return "", fmt.Errorf("several patterns in the condition have the group {%d}; write one rule for each, or (?:…) for groups that the URL does not need", number)
+	}
+	if len(having) == 0 {
+		return "", fmt.Errorf(`{%d} is a group of a pattern in the condition, as in visit.path.matches("^/docs/(.*)"); the condition has no such group`, number)
+	}
+	at := slices.Index(g.patterns, having[0])
+	if at < 0 && len(g.patterns) == abi.MaxPatterns {
+		return "", fmt.Errorf("{%d} is a group of pattern number %d; the URLs of one rule set can use groups from %d patterns, so put this rule in another one",
+			number, abi.MaxPatterns+1, abi.MaxPatterns)
+	}
+	if at < 0 {
+		at = len(g.patterns)
+		g.patterns = append(g.patterns, having[0])
+	}
+	return fmt.Sprintf("group.%d.%d", at, number), nil
+}
+
+// ownDestination matches what people write for the link's own destination.
+var ownDestination = regexp.MustCompile(`^\{(?:link\.)?(?:destination|url|target|link|to)\}`)
+
+// checkURL checks the URL of a route. The edge checks it again as any destination.
+func checkURL(template string) error {
+	example, followsHost := exampleURL(template)
+	isUnfit := func(c rune) bool { return c == '\\' || unicode.IsControl(c) || unicode.IsSpace(c) }
+	switch {
+	case ownDestination.MatchString(template):
+		return errors.New("to add to the link's own destination, write then: pass and add: {utm_source: wechat}")
+	case strings.HasPrefix(template, "//"):
+		return errors.New("a path begins with one slash; for another host, write https:// before it")
+	case !followsHost:
+		return errors.New("placeholders can only come after the host and a slash: https://example.com/{slug}")
+	case strings.ContainsAny(example, "{}"):
+		return errors.New("a placeholder is a name in braces, such as {slug}; braces in the URL itself are written %7B and %7D")
+	case strings.ContainsFunc(example, isUnfit):
+		return errors.New("a URL cannot contain white space, control characters or backslashes")
+	}
+	u, err := url.Parse(example)
+	switch {
+	case err != nil:
+		return errors.New("not a URL")
+	case u.User != nil:
+		return errors.New("a URL cannot contain a user name or password")
+	case strings.HasPrefix(example, "/"):
+		return nil
+	case opensApp(example) && strings.Contains(example, "://") && !isNotForApps(u.Scheme):
+		return nil
+	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
+		return errors.New("must be a complete http or https URL, a path that begins with a slash, or an app's URL such as myapp://item/7")
+	}
+	return nil
+}
+
+// opensApp reports whether the URL of a route leads neither to the web nor to a path.
+func opensApp(to string) bool {
+	scheme, _, _ := strings.Cut(strings.ToLower(to), ":")
+	return !strings.HasPrefix(to, "/") && scheme != "http" && scheme != "https"
+}
+
+// isNotForApps reports whether a scheme runs code, reads files or is a slip for https. Edges refuse some more.
+func isNotForApps(scheme string) bool {
+	const known = "about blob content data file ftp intent javascript vbscript view-source"
+	return scheme == "" || slices.Contains(strings.Fields(known), scheme) || distance(scheme, "https") <= 1 ||
+		distance(scheme, "http") <= 1
 }
 
 // exampleURL returns a possible result of a template, and whether its placeholders follow
 // the host.
 func exampleURL(s string) (example string, ok bool) {
-	_, rest, _ := strings.Cut(s, "://")
-	if at := strings.IndexAny(rest, "/?#{"); at >= 0 && rest[at] == '{' || strings.Contains(s, "{") && strings.Index(s, "{") < strings.Index(s, "://") {
-		return "", false
+	example = placeholder.ReplaceAllString(s, "x")
+	before, _, hasPlaceholders := strings.Cut(s, "{")
+	if !hasPlaceholders || strings.HasPrefix(s, "/") {
+		return example, true
 	}
-	return placeholder.ReplaceAllString(s, "x"), true
+	_, afterScheme, _ := strings.Cut(before, "://")
+	return example, strings.ContainsAny(afterScheme, "/?#")
 }

@@ -81,10 +81,19 @@ func (r *reader) wantsQuotes(line int) bool {
 	return false
 }
 
+const (
+	addHint = "write then: pass and add: {utm_source: wechat}"
+	appHint = "write then: route and to: myapp://item/{slug}"
+)
+
 // otherFields says what to write for fields that rules have elsewhere.
 var otherFields = map[string]string{
 	"redirect": "write then: route, and to: with the URL", "url": "write then: route, and to: with the URL",
 	"if": "write when:", "condition": "write when:", "action": "write then:", "block": "write then: deny", "message": "write reason:",
+	"code": "write status:", "status_code": "write status:", "header": "write headers: {X-Name: value}",
+	"retry_after": "write headers: {Retry-After: 1800}, in seconds", "permanent": "write status: 301",
+	"utm": addHint, "query": addHint, "params": addHint, "append": addHint,
+	"app": appHint, "deep_link": appHint, "deeplink": appHint, "open": appHint,
 }
 
 // field is what to do with the value of one key of a mapping.

@@ -43,7 +43,7 @@ func zoneTable(zone *time.Location) (table []byte) {
 	return table
 }
 
-// clock generates hour(time, zone), weekday(time, zone) and date(time, zone).
+// clock generates minute(time, zone), and likewise hour, weekday and date.
 func (g *generator) clock(e ast.Expr, name string, args []ast.Expr) (value, error) {
 	v, err := g.values(args)
 	if err != nil {
@@ -77,9 +77,15 @@ func (g *generator) clock(e ast.Expr, name string, args []ast.Expr) (value, erro
 	c.get(local, local)
 	c.i32(int32(at))
 	c.i32(int32(len(table) / zoneEntry))
-	c.index(opCall, g.helper(helperZone))
+	g.callHelper(c, helperCall{helper: helperZone})
 	c.op(opI64Add)
 	switch name {
+	case "minute":
+		g.isRecent = true
+		c.i64(secondsPerHour)
+		c.op(opI64RemS)
+		c.i64(60)
+		c.op(opI64DivS)
 	case "hour":
 		c.i64(secondsPerDay)
 		c.op(opI64RemS)
@@ -97,7 +103,7 @@ func (g *generator) clock(e ast.Expr, name string, args []ast.Expr) (value, erro
 	default:
 		c.i64(secondsPerDay)
 		c.op(opI64DivS)
-		c.index(opCall, g.helper(helperDate))
+		g.callHelper(c, helperCall{helper: helperDate})
 	}
 	return result, nil
 }

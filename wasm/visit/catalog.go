@@ -30,6 +30,20 @@ const (
 // without it, they are just Bot.
 const OtherBot = "otherbot"
 
+// The entries of AI agents by what they fetch pages for. They are general ones, so that an agent is also the crawler
+// that it is named as.
+const (
+	AITraining  = "ai-training"
+	AISearch    = "ai-search"
+	AIAssistant = "ai-assistant"
+)
+
+// IsRobot reports whether only robots have the platform with this id and kind. What sends visitors elsewhere may not
+// test for those.
+func IsRobot(id string, kind Kind) bool {
+	return kind == Crawler || id == Bot || kind == General && (id == AITraining || id == AISearch || id == AIAssistant)
+}
+
 // required lists the kind of each of those entries.
 var required = []struct {
 	id   string
@@ -55,6 +69,7 @@ type Catalog struct {
 	byID     map[string]int
 	byNumber [256]int16 // index into entries, -1 = none
 	matcher  *matcher
+	tokensOf [256][][]byte // of each app by its number, for its version
 }
 
 // NewCatalog makes a catalog of entries, in whatever order they are given. It
@@ -116,6 +131,9 @@ func (c *Catalog) index() error {
 		}
 		c.byID[e.ID] = i
 		c.byNumber[e.Number] = int16(i)
+		if e.Kind == App {
+			c.tokensOf[e.Number] = requiredTokens(e)
+		}
 	}
 	for _, want := range required {
 		e, ok := c.ByID(want.id)

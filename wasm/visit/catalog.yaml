@@ -333,6 +333,14 @@
   match: ["phh_android_version/", "phh_ios_version/"]
   packages: [com.xunmeng.pinduoduo]
 
+- number: 37
+  id: googleapp
+  zh: Google 应用
+  en: Google app
+  kind: app
+  order: 370 # on iOS; on Android it opens links in the browser
+  match: [" GSA/"]
+
 # General -------------------------------------------------------------------
 
 - number: 48
@@ -369,6 +377,96 @@
   en: Bot
   kind: general
   order: 40
+
+# AI agents, by the purpose that their operators publish for each name. Names that only occur in robots.txt, such as
+# Google-Extended, are in no user agent. Search engines that also feed AI, such as Googlebot and Applebot, are in none.
+
+- number: 52
+  id: ai-training
+  zh: AI 训练爬虫
+  en: AI training
+  kind: general
+  order: 50
+  match:
+    - "GPTBot"
+    - "ClaudeBot"
+    - "anthropic-ai"
+    - "CCBot"
+    - "Bytespider"
+    - "meta-externalagent"
+    - "Meta-ExternalAgent"
+    - "FacebookBot/"
+    - "Amazonbot"
+    - "Google-CloudVertexBot"
+    - "AI2Bot"
+    - "Ai2Bot"
+    - "cohere-training-data-crawler"
+    - "DeepSeekBot"
+    - "PanguBot"
+    - "ChatGLM-Spider"
+    - "Diffbot"
+    - "omgili"
+    - "Webzio-Extended"
+    - "webzio-extended"
+    - "Timpibot"
+    - "img2dataset"
+    - "ImagesiftBot"
+    - "Kangaroo Bot"
+    - "ICC-Crawler"
+    - "Cotoyogi"
+    - "SBIntuitionsBot"
+    - "LAIONDownloader"
+    - "laion-huggingface-processor"
+
+- number: 53
+  id: ai-search
+  zh: AI 搜索爬虫
+  en: AI search
+  kind: general
+  order: 60
+  match:
+    - "OAI-SearchBot"
+    - "Claude-SearchBot"
+    - "PerplexityBot"
+    - "Amzn-SearchBot"
+    - "meta-webindexer"
+    - "Meta-WebIndexer"
+    - "MistralAI-Index"
+    - "AzureAI-SearchBot"
+    - "DuckAssistBot"
+    - "YouBot"
+    - "PhindBot"
+    - "Andibot"
+    - "iAskBot"
+    - "iaskspider"
+    - "LinerBot"
+    - "LinkupBot"
+    - "TavilyBot"
+    - "ExaBot"
+
+- number: 54
+  id: ai-assistant
+  zh: 用户的 AI 助手
+  en: A person's AI assistant
+  kind: general
+  order: 70
+  match:
+    - "ChatGPT-User"
+    - "Claude-User"
+    - "Claude-Web"
+    - "Perplexity-User"
+    - "MistralAI-User"
+    - "Amzn-User"
+    - "AmazonBuyForMe"
+    - "NovaAct"
+    - "meta-externalfetcher"
+    - "Meta-ExternalFetcher"
+    - "Gemini-Deep-Research"
+    - "Google-Agent"
+    - "GoogleAgent-"
+    - "Google-NotebookLM"
+    - "Manus-User"
+    - "kagi-fetcher"
 
 # Operating systems ---------------------------------------------------------
 
@@ -755,3 +853,10 @@
     - "PTST/"
     - "HTTrack"
     - "Nutch"
+    - "GoogleImageProxy"
+    - "PowerShell/"
+    - "Nikto/"
+    - "GTmetrix"
+    - "Hotjar"
+    - "Daumoa"
+    - "newsai/"

@@ -18,8 +18,8 @@ func TestShippedHasEveryPlatform(t *testing.T) {
 	want := map[visit.Kind]string{
 		visit.App: "wecom wechat dingtalk alipay taobao qq qzone weibo douyin tiktok toutiao kuaishou xiaohongshu feishu " +
 			"bilibili zhihu baidu quark uc qqbrowser telegram line facebook messenger instagram threads x whatsapp " +
-			"kakaotalk naver snapchat linkedin pinterest jd meituan pinduoduo",
-		visit.General: "browser webview miniprogram bot",
+			"kakaotalk naver snapchat linkedin pinterest jd meituan pinduoduo googleapp",
+		visit.General: "browser webview miniprogram bot ai-training ai-search ai-assistant",
 		visit.OS:      "ios android harmonyos windows macos linux chromeos otheros",
 		visit.Form:    "mobile tablet desktop",
 		visit.Crawler: "googlebot bingbot baiduspider sogou so360 bytespider yandexbot duckduckbot applebot facebookbot " +

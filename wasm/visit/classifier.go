@@ -18,6 +18,9 @@ const (
 	MaxParsed = 1024 // bytes
 )
 
+// Derived are the facts that follow from evidence.
+const Derived = abi.FactPlatforms | abi.FactVersions | abi.FactFullVersions
+
 // Config configures a Classifier.
 type Config struct {
 	// Catalog is the first catalog; nil means Shipped().
@@ -103,19 +106,22 @@ func (c *Classifier) Swap(catalog *Catalog) {
 func (c *Classifier) Catalog() *Catalog { return c.current.Load().catalog }
 
 // Classify fills in the facts of v that are in need and follow from the evidence,
-// abi.FactPlatforms and abi.FactVersions, and adds them to v.Facts. Other facts are not
-// changed. v.Browser then belongs to the classifier and must not be written to; Classify
+// those of Derived, and adds them to v.Facts; abi.FactFullVersions brings the other two along. Other facts are not
+// changed. The texts then belong to the classifier or to the evidence, and must not be written to; Classify
 // keeps no reference to e.
 //
 // For a cached user agent it neither allocates nor waits, whatever the other evidence is.
 // Otherwise platforms take about a microsecond; versions take a few more if they are in
 // need, and are left to the worker if not.
 func (c *Classifier) Classify(e *Evidence, need abi.Facts, v *abi.Visit) {
-	need &= abi.FactPlatforms | abi.FactVersions
+	need &= Derived
 	if need == 0 {
 		return
 	}
 	now := c.current.Load()
+	if need&abi.FactFullVersions != 0 {
+		need = Derived
+	}
 	if len(e.UserAgent) > MaxCached {
 		c.classifyLong(now, e, need, v)
 		return
@@ -141,6 +147,9 @@ func (c *Classifier) Classify(e *Evidence, need abi.Facts, v *abi.Visit) {
 	} else if p == nil && kept {
 		c.enqueue(r, again)
 	}
+	if need&abi.FactFullVersions != 0 {
+		setFullVersions(v, p, now.catalog.appVersion(v.App, e.UserAgent))
+	}
 }
 
 // classifyLong is Classify for a user agent that is too long to be cached.
@@ -157,6 +166,9 @@ func (c *Classifier) classifyLong(now *generation, e *Evidence, need abi.Facts, 
 			p = parse(string(e.UserAgent))
 		}
 		setVersions(v, p)
+		if need&abi.FactFullVersions != 0 {
+			setFullVersions(v, p, now.catalog.appVersion(v.App, e.UserAgent))
+		}
 	}
 }
 
@@ -205,6 +217,11 @@ func setPlatforms(v *abi.Visit, p *Platforms) {
 func setVersions(v *abi.Visit, p *parsed) {
 	v.Browser, v.BrowserMajor, v.OSMajor = p.browser, p.browserMajor, p.osMajor
 	v.Facts |= abi.FactVersions
+}
+
+func setFullVersions(v *abi.Visit, p *parsed, app []byte) {
+	v.AppVersion, v.OSVersion, v.BrowserVersion, v.BrowserFamily = app, p.osVersion, p.browserVersion, p.family
+	v.Facts |= abi.FactFullVersions
 }
 
 // enqueue queues a record for the worker unless it is queued already. A user agent seen

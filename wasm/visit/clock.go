@@ -48,6 +48,12 @@ func (c *Clock) Fill(v *abi.Visit, unix int64) {
 	v.Date = uint32(word >> (weekdayBits + hourBits) & (1<<dateBits - 1))
 }
 
+// FillMinute sets the minute of v, which few filters need, and adds abi.FactMinute to v.Facts.
+func (c *Clock) FillMinute(v *abi.Visit, unix int64) {
+	v.Facts |= abi.FactMinute
+	v.Minute = uint8(time.Unix(unix, 0).In(c.location).Minute())
+}
+
 // compute computes a minute's word. It caches only minutes that fit and whose result is
 // the same from beginning to end: not those of zones whose offset from UTC is not in
 // whole minutes, which existed before 1973.

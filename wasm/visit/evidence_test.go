@@ -63,14 +63,14 @@ func TestEvidenceOfCrawlers(t *testing.T) {
 	t.Parallel()
 	c := visit.Shipped()
 	bot, _ := c.ByID(visit.Bot)
-	crawler, _ := c.ByID("gptbot")
+	crawler, _ := c.ByID("bingbot")
 	for i, agent := range samples.All() {
 		if i%3 > 0 || slices.Contains(agent.Platforms, visit.Bot) {
 			continue
 		}
 		for _, e := range combinations(agent.UserAgent) {
 			person := c.Weigh(e).Set
-			e.UserAgent = append(slices.Clone(e.UserAgent), " GPTBot"...)
+			e.UserAgent = append(slices.Clone(e.UserAgent), " bingbot"...)
 			person.Add(bot.Number)
 			person.Add(crawler.Number)
 			if got := c.Weigh(e); got.Set != person {

@@ -5,5 +5,5 @@ func VersionsOf(userAgent string) Versions {
 	if len(userAgent) > MaxParsed {
 		return Versions{}
 	}
-	return find(userAgent)
+	return versionsOf(rules().Parse(userAgent))
 }

@@ -56,6 +56,7 @@ type matcher struct {
 	numbers   [groups][]uint8 // by rank
 	marks     tokens.Set      // of robots that may be missing in the catalog
 	browsers  tokens.Set      // with which browsers' user agents begin
+	robots    abi.Set         // the platforms that only robots have
 
 	browser, bot, otherOS, desktop uint8
 	otherBot                       uint8 // the entry for unknown crawlers, else bot
@@ -83,6 +84,9 @@ func newMatcher(c *Catalog) (*matcher, error) {
 	for i := range c.entries {
 		if c.entries[i].ID != WebView {
 			m.addEntry(&b, &c.entries[i])
+		}
+		if IsRobot(c.entries[i].ID, c.entries[i].Kind) {
+			m.robots.Add(c.entries[i].Number)
 		}
 	}
 	// Ranked after every app, whose place it takes.
@@ -224,7 +228,7 @@ func (m *matcher) see(userAgent []byte) (s seen) {
 // named returns whether a text names a robot, by the catalog or by its words.
 func (m *matcher) named(s *seen, found *tokens.Set, text []byte) BotReason {
 	switch {
-	case s.best[groupCrawler] != none:
+	case s.best[groupCrawler] != none, s.flags.Intersects(m.robots):
 		return InCatalog
 	case m.any(found, &m.marks):
 		return byShape(text)

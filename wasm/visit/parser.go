@@ -26,6 +26,8 @@ type parsed struct {
 	Versions
 	browser               []byte
 	browserMajor, osMajor uint16
+
+	family, browserVersion, osVersion []byte
 }
 
 // rules are uap-core's rules for browsers and operating systems. Compiling them takes
@@ -40,18 +42,19 @@ var rules = sync.OnceValue(func() *useragent.Parser {
 
 // parse takes a few microseconds once the rules are compiled, twice that for a crawler.
 func parse(agent string) *parsed {
-	p := &parsed{Versions: find(agent)}
-	seen := p.Versions
-	if browser, crawler := WithoutCrawler(agent); crawler {
-		seen = find(browser)
+	browser, os := rules().Parse(agent)
+	p := &parsed{Versions: versionsOf(browser, os)}
+	if worn, crawler := WithoutCrawler(agent); crawler {
+		browser, os = rules().Parse(worn)
 	}
-	p.browser, p.browserMajor, p.osMajor = []byte(seen.Browser), seen.BrowserMajor, seen.OSMajor
+	p.browser, p.browserMajor, p.osMajor = []byte(browser.Family), major(browser.Major), major(os.Major)
+	p.family = []byte(Family(browser.Family))
+	p.browserVersion = joinVersion(browser.Major, browser.Minor, browser.Patch)
+	p.osVersion = joinVersion(os.Major, os.Minor, os.Patch)
 	return p
 }
 
-// find applies the rules.
-func find(agent string) Versions {
-	browser, os := rules().Parse(agent)
+func versionsOf(browser useragent.Browser, os useragent.OS) Versions {
 	return Versions{
 		Known:        true,
 		Browser:      browser.Family,

@@ -153,6 +153,8 @@ func deviceValue(text []byte) int {
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
+func isDigit(c byte) bool { return c >= '0' && c <= '9' }
+
 // isAddress reports whether text begins with an address.
 func isAddress(text []byte) bool {
 	return slices.ContainsFunc(addresses, func(a string) bool { return len(text) > len(a) && string(text[:len(a)]) == a })

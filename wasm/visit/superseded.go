@@ -40,7 +40,7 @@ var superseded = map[string][]uint64{
 	"windows":   {0xed83c026188faabb, 0xd29ef7fa6ea5e668},
 	"ios":       {0xe99adac36fed8564},
 	"tablet":    {0x48302bf86f291f4b, 0xb9433bf0bfcbb78f},
-	"otherbot":  {0xbff4e5e4dbbf0e48},
+	"otherbot":  {0xbff4e5e4dbbf0e48, 0xdac523107410e613},
 }
 
 // isSuperseded reports whether an entry is exactly as an earlier release shipped it.

@@ -42,10 +42,14 @@ enum {
 	SUODI_JD = 34, // JD
 	SUODI_MEITUAN = 35, // Meituan
 	SUODI_PINDUODUO = 36, // Pinduoduo
+	SUODI_GOOGLEAPP = 37, // Google app
 	SUODI_BROWSER = 48, // Browser
 	SUODI_WEBVIEW = 49, // In-app WebView
 	SUODI_MINIPROGRAM = 50, // Mini-program
 	SUODI_BOT = 51, // Bot
+	SUODI_AI_TRAINING = 52, // AI training
+	SUODI_AI_SEARCH = 53, // AI search
+	SUODI_AI_ASSISTANT = 54, // A person's AI assistant
 	SUODI_WINDOWS = 56, // Windows
 	SUODI_OTHEROS = 57, // Other system
 	SUODI_HARMONYOS = 58, // HarmonyOS

@@ -57,6 +57,8 @@ enum {
 	SUODI_FACT_VISITOR = 1 << 15,
 	SUODI_FACT_ASN = 1 << 16,
 	SUODI_FACT_LABELS = 1 << 17,
+	SUODI_FACT_FULL_VERSIONS = 1 << 18,
+	SUODI_FACT_MINUTE = 1 << 19,
 };
 
 // The values of suodi_visit.device.
@@ -86,7 +88,10 @@ typedef struct {
 	uint32_t asn;         // number of the visitor's network, 0 = unknown
 	suodi_span tags;      // of the link, see suodi_tagged
 	suodi_span campaign;  // of the link
-	uint8_t reserved1[20];
+	suodi_span app_version, os_version, browser_version; // such as 8.0.30
+	suodi_span browser_family;                           // the browser's name, whatever the device
+	uint8_t minute;                                      // 0 … 59, in the domain's time zone
+	uint8_t reserved1[3];
 } suodi_visit;
 
 _Static_assert(offsetof(suodi_visit, hash) == 40, "layout");
@@ -116,6 +121,12 @@ static inline suodi_verdict suodi_guide(uint32_t code) { return 3 | (uint64_t)(c
 // of the program, or a static buffer.
 static inline suodi_verdict suodi_route(suodi_text url) {
 	return 4 | (uint64_t)(url.length & 0xffffff) << 8 | (uint64_t)(uintptr_t)url.at << 32;
+}
+
+// Gives a verdict one of the manifest's answers, numbered from 1: a status, headers, parameters for the link's own
+// destination, or an app to open.
+static inline suodi_verdict suodi_with(suodi_verdict verdict, uint8_t answer) {
+	return verdict | (uint64_t)answer << ((verdict & 0x7f) == 4 ? 22 : 32);
 }
 
 // SUODI_TEXT makes a text from a string literal.

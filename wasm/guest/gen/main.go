@@ -96,6 +96,7 @@ var goNames = map[string]string{
 	"duckduckbot": "DuckDuckBot", "googlebot": "GoogleBot", "facebookbot": "FacebookBot", "twitterbot": "TwitterBot", "linkedinbot": "LinkedInBot",
 	"slackbot": "SlackBot", "discordbot": "DiscordBot", "telegrambot": "TelegramBot", "whatsappbot": "WhatsAppBot", "skypebot": "SkypeBot",
 	"claudebot": "ClaudeBot", "perplexitybot": "PerplexityBot", "otherbot": "OtherBot", "bingbot": "BingBot", "yandexbot": "YandexBot",
+	"googleapp": "GoogleApp", "ai-training": "AITraining", "ai-search": "AISearch", "ai-assistant": "AIAssistant",
 }
 
 func goName(id string) string {

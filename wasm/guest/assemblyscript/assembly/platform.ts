@@ -75,6 +75,8 @@ export const JD: u8 = 34;
 export const MEITUAN: u8 = 35;
 /** Pinduoduo */
 export const PINDUODUO: u8 = 36;
+/** Google app */
+export const GOOGLEAPP: u8 = 37;
 /** Browser */
 export const BROWSER: u8 = 48;
 /** In-app WebView */
@@ -83,6 +85,12 @@ export const WEBVIEW: u8 = 49;
 export const MINIPROGRAM: u8 = 50;
 /** Bot */
 export const BOT: u8 = 51;
+/** AI training */
+export const AI_TRAINING: u8 = 52;
+/** AI search */
+export const AI_SEARCH: u8 = 53;
+/** A person's AI assistant */
+export const AI_ASSISTANT: u8 = 54;
 /** Windows */
 export const WINDOWS: u8 = 56;
 /** Other system */

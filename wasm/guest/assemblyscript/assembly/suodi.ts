@@ -54,6 +54,15 @@ export function route(url: Text): i64 {
   return 4 | ((textLength(url) & 0xffffff) as i64 << 8) | (textAddress(url) as i64 << 32);
 }
 
+/**
+ * Gives a verdict one of the manifest's answers, numbered from 1: a status, headers, parameters for the link's own
+ * destination, or an app to open.
+ */
+export function withAnswer(verdict: i64, answer: u8): i64 {
+  const shift: i64 = (verdict & 0x7f) == 4 ? 22 : 32;
+  return verdict | (answer as i64 << shift);
+}
+
 /** A text in memory: the address in the high half, the length in the low one. */
 export type Text = u64;
 
@@ -188,6 +197,8 @@ export namespace fact {
   export const VISITOR: u32 = 1 << 15;
   export const ASN: u32 = 1 << 16;
   export const LABELS: u32 = 1 << 17;
+  export const FULL_VERSIONS: u32 = 1 << 18;
+  export const MINUTE: u32 = 1 << 19;
 }
 
 /** The values of visit.device. */
@@ -257,6 +268,14 @@ export class Visit {
   get asn(): u32 { return load<u32>(changetype<usize>(this) + 224); }
   /** The link's campaign. */
   get campaign(): Text { return this.text(232); }
+  /** The app's version, such as 8.0.30. */
+  get appVersion(): Text { return this.text(236); }
+  get osVersion(): Text { return this.text(240); }
+  get browserVersion(): Text { return this.text(244); }
+  /** The browser's name, whatever the device. */
+  get browserFamily(): Text { return this.text(248); }
+  /** 0 … 59, in the domain's time zone. */
+  get minute(): u8 { return load<u8>(changetype<usize>(this) + 252); }
   /** Whether the link has a tag, an ASCII string. */
   tagged(tag: string): bool {
     let rest = this.text(228); // a line break before each tag, and one at the end

@@ -30,7 +30,7 @@ const maxCode = 1<<24 - 1
 // pack returns the verdict in the form that the host expects, with the URL at address.
 func (v Verdict) pack(address uint32) uint64 {
 	if v.Action == ActionRoute {
-		return uint64(v.Action) | uint64(len(v.URL)&maxCode)<<8 | uint64(address)<<32
+		return uint64(v.Action) | uint64(len(v.URL)&maxCode)<<8 | uint64(v.Answer)<<22 | uint64(address)<<32
 	}
-	return uint64(v.Action) | uint64(v.Code&maxCode)<<8
+	return uint64(v.Action) | uint64(v.Code&maxCode)<<8 | uint64(v.Answer)<<32
 }

@@ -41,10 +41,14 @@ const (
 	Jd            Platform = 34 // JD
 	Meituan       Platform = 35 // Meituan
 	Pinduoduo     Platform = 36 // Pinduoduo
+	GoogleApp     Platform = 37 // Google app
 	Browser       Platform = 48 // Browser
 	WebView       Platform = 49 // In-app WebView
 	MiniProgram   Platform = 50 // Mini-program
 	Bot           Platform = 51 // Bot
+	AITraining    Platform = 52 // AI training
+	AISearch      Platform = 53 // AI search
+	AIAssistant   Platform = 54 // A person's AI assistant
 	Windows       Platform = 56 // Windows
 	OtherOS       Platform = 57 // Other system
 	HarmonyOS     Platform = 58 // HarmonyOS

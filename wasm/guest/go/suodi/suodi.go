@@ -35,6 +35,7 @@ type Verdict struct {
 	Action Action
 	Code   uint32 // of a deny or guide: a reason of the manifest, 0 for none; under 1<<24
 	URL    string // of a route
+	Answer uint8  // one of the manifest's, from 1; 0 for none
 }
 
 // Pass leaves the decision to the next filter.
@@ -51,6 +52,13 @@ func Guide(code uint32) Verdict { return Verdict{Action: ActionGuide, Code: code
 
 // Route sends the visit to a URL.
 func Route(url string) Verdict { return Verdict{Action: ActionRoute, URL: url} }
+
+// With returns the verdict with one of the manifest's answers, numbered from 1: a status, headers, parameters for the
+// link's own destination, or an app to open.
+func (v Verdict) With(answer uint8) Verdict {
+	v.Answer = answer
+	return v
+}
 
 // Handle sets the function that decides visits. Call it once, from init.
 func Handle(decide func(*Visit) Verdict) { handler = decide }

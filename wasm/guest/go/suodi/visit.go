@@ -40,6 +40,8 @@ const (
 	FactVisitor
 	FactASN
 	FactLabels
+	FactFullVersions
+	FactMinute
 )
 
 // Device is the kind of the visitor's device.
@@ -175,6 +177,21 @@ func (v *Visit) Tagged(tag string) bool { return strings.Contains(v.text(228), "
 
 // Campaign returns the link's campaign.
 func (v *Visit) Campaign() string { return v.text(232) }
+
+// AppVersion returns the app's version, such as 8.0.30.
+func (v *Visit) AppVersion() string { return v.text(236) }
+
+// OSVersion returns the operating system's version.
+func (v *Visit) OSVersion() string { return v.text(240) }
+
+// BrowserVersion returns the browser's version.
+func (v *Visit) BrowserVersion() string { return v.text(244) }
+
+// BrowserFamily returns the browser's name, whatever the device.
+func (v *Visit) BrowserFamily() string { return v.text(248) }
+
+// Minute returns 0 … 59, in the domain's time zone.
+func (v *Visit) Minute() int { return int(v.record[252]) }
 
 // QueryValue returns the first value for a name in the query, as sent (percent-encoded).
 func (v *Visit) QueryValue(name string) (value string, ok bool) {

@@ -76,6 +76,8 @@ pub const JD: u8 = 34;
 pub const MEITUAN: u8 = 35;
 /// Pinduoduo
 pub const PINDUODUO: u8 = 36;
+/// Google app
+pub const GOOGLEAPP: u8 = 37;
 /// Browser
 pub const BROWSER: u8 = 48;
 /// In-app WebView
@@ -84,6 +86,12 @@ pub const WEBVIEW: u8 = 49;
 pub const MINIPROGRAM: u8 = 50;
 /// Bot
 pub const BOT: u8 = 51;
+/// AI training
+pub const AI_TRAINING: u8 = 52;
+/// AI search
+pub const AI_SEARCH: u8 = 53;
+/// A person's AI assistant
+pub const AI_ASSISTANT: u8 = 54;
 /// Windows
 pub const WINDOWS: u8 = 56;
 /// Other system

@@ -48,6 +48,13 @@ impl Verdict {
     pub fn route(url: &[u8]) -> Self {
         Verdict(4 | ((url.len() & 0xff_ffff) as u64) << 8 | (url.as_ptr() as usize as u64) << 32)
     }
+
+    /// Adds one of the manifest's answers, numbered from 1: a status, headers,
+    /// parameters for the link's own destination, or an app to open.
+    pub const fn with(self, answer: u8) -> Self {
+        let shift = if self.0 & 0x7f == 4 { 22 } else { 32 };
+        Verdict(self.0 | (answer as u64) << shift)
+    }
 }
 
 /// The kind of the visitor's device.
@@ -97,6 +104,8 @@ pub mod fact {
     pub const VISITOR: u32 = 1 << 15;
     pub const ASN: u32 = 1 << 16;
     pub const LABELS: u32 = 1 << 17;
+    pub const FULL_VERSIONS: u32 = 1 << 18;
+    pub const MINUTE: u32 = 1 << 19;
 }
 
 /// One visit. Its texts borrow from it.
@@ -278,6 +287,29 @@ impl<'a> Visit<'a> {
     /// The link's campaign.
     pub fn campaign(&self) -> &'a [u8] {
         self.text(232)
+    }
+
+    /// The app's version, such as 8.0.30.
+    pub fn app_version(&self) -> &'a [u8] {
+        self.text(236)
+    }
+
+    pub fn os_version(&self) -> &'a [u8] {
+        self.text(240)
+    }
+
+    pub fn browser_version(&self) -> &'a [u8] {
+        self.text(244)
+    }
+
+    /// The browser's name, whatever the device.
+    pub fn browser_family(&self) -> &'a [u8] {
+        self.text(248)
+    }
+
+    /// 0 … 59, in the domain's time zone.
+    pub fn minute(&self) -> u8 {
+        self.0[252]
     }
 
     /// The first value for a name in the query, as sent (percent-encoded).

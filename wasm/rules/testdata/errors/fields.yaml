@@ -20,7 +20,7 @@ rules:
     to: https://example.com
   - when: "true"
     then: route
-    to: "/relative"
+    to: "relative/"
   - when: 7
     then: deny
     page: x

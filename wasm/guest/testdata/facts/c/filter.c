@@ -59,6 +59,13 @@ suodi_verdict suodi_decide(const suodi_visit *v) {
 	case 43: return number(v->asn);
 	case 44: return text(suodi_read(v, v->campaign));
 	case 45: return number(suodi_tagged(v, SUODI_TEXT("spring")) && !suodi_tagged(v, SUODI_TEXT("sale")) && !suodi_tagged(v, SUODI_TEXT("")));
+	case 46: return text(suodi_read(v, v->app_version));
+	case 47: return text(suodi_read(v, v->os_version));
+	case 48: return text(suodi_read(v, v->browser_version));
+	case 49: return text(suodi_read(v, v->browser_family));
+	case 50: return number(v->minute);
+	case 51: return suodi_with(suodi_deny(7), 200);
+	case 52: return suodi_with(suodi_route(suodi_param_text(v, SUODI_TEXT("text"))), 200);
 	default: __builtin_trap();
 	}
 }

@@ -128,6 +128,21 @@ func decide(v *suodi.Visit) suodi.Verdict {
 		return text(v.Campaign())
 	case 45:
 		return truth(v.Tagged("spring") && !v.Tagged("sale") && !v.Tagged(""))
+	case 46:
+		return text(v.AppVersion())
+	case 47:
+		return text(v.OSVersion())
+	case 48:
+		return text(v.BrowserVersion())
+	case 49:
+		return text(v.BrowserFamily())
+	case 50:
+		return number(uint64(v.Minute()))
+	case 51:
+		return suodi.Deny(7).With(200)
+	case 52:
+		url, _ := v.ParamText("text")
+		return suodi.Route(url).With(200)
 	}
 	panic("nothing to read")
 }

@@ -65,6 +65,13 @@ export function suodi_filter(_length: i32): i64 {
     case 43: return number(v.asn);
     case 44: return text(v.campaign);
     case 45: return number(v.tagged("spring") && !v.tagged("sale") && !v.tagged("") ? 1 : 0);
+    case 46: return text(v.appVersion);
+    case 47: return text(v.osVersion);
+    case 48: return text(v.browserVersion);
+    case 49: return text(v.browserFamily);
+    case 50: return number(v.minute);
+    case 51: return suodi.withAnswer(suodi.deny(7), 200);
+    case 52: return suodi.withAnswer(suodi.route(v.paramText("text")), 200);
     default: throw new Error("nothing to read");
   }
 }

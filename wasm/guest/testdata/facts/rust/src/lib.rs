@@ -71,6 +71,13 @@ fn decide(v: &Visit) -> Verdict {
         43 => number(v.asn() as u64),
         44 => text(v.campaign()),
         45 => number((v.tagged("spring") && !v.tagged("sale") && !v.tagged("")) as u64),
+        46 => text(v.app_version()),
+        47 => text(v.os_version()),
+        48 => text(v.browser_version()),
+        49 => text(v.browser_family()),
+        50 => number(v.minute() as u64),
+        51 => Verdict::deny(7).with(200),
+        52 => Verdict::route(v.param_text("text").unwrap()).with(200),
         _ => panic!(),
     }
 }
