@@ -20,6 +20,7 @@ import (
 	"suodi/edge/replica"
 	"suodi/edge/table"
 	"suodi/wasm"
+	"suodi/wasm/meter"
 	"suodi/wasm/visit"
 )
 
@@ -130,7 +131,8 @@ func (s *Server) loggerOf(part string) *slog.Logger { return s.config.Logger.Wit
 
 // openData opens what visits read.
 func (s *Server) openData() (err error) {
-	s.host, err = wasm.NewHost(wasm.Config{Go: s.config.GoFilters})
+	// The control plane admits claims of fuel only from its own compiler.
+	s.host, err = wasm.NewHost(wasm.Config{Go: s.config.GoFilters, Meter: meter.Options{Compiled: true}})
 	if err != nil {
 		return err
 	}

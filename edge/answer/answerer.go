@@ -15,8 +15,9 @@ type Answerer struct {
 	visits []visit // one for each slot of the filter host
 
 	pages      *page.Set
-	zones      link.Zones // of routes
-	codes      codeCache  // of groups
+	blank      link.Record // stands for the link of a visit that has found none
+	zones      link.Zones  // of routes
+	codes      codeCache   // of groups
 	rates      rateLimits
 	orders     orderLimits
 	passwords  *passwordChecker
@@ -33,6 +34,7 @@ func New(config Config) *Answerer {
 		config:     config.withDefaults(),
 		visits:     make([]visit, config.Filters.Slots()),
 		pages:      page.Shared(),
+		blank:      link.BlankRecord(),
 		rates:      newRateLimits(config),
 		orders:     newOrderLimits(),
 		passwords:  newPasswordChecker(),
@@ -87,7 +89,7 @@ func (a *Answerer) answerOnce(request *Request, response *Response, past *histor
 // store something or take long; nothing has happened then, and the door must pass it to Answer on another goroutine.
 //
 // The time that one visit can take is bounded by the fuel of a filter that has been brief so far, once for each in the
-// chain: 0.03 to 0.8 ms were measured, the most for code that keeps waiting for memory. A part of the link table that
+// chain: wasm/DESIGN.md says how long that lasts. A part of the link table that
 // is not in memory has to be read from the disk.
 func (a *Answerer) AnswerAtOnce(request *Request, response *Response) (answered bool) {
 	if string(request.Method) != methodGet || !isOrdinaryPath(request.Target) {

@@ -8,7 +8,12 @@ import (
 
 // opensApp reports whether a target has an app's scheme, such as weixin: or tel:.
 func opensApp(target []byte) bool {
-	return !bytes.HasPrefix(target, []byte("https:")) && !bytes.HasPrefix(target, []byte("http:"))
+	return !bytes.HasPrefix(target, []byte("https:")) && !bytes.HasPrefix(target, []byte("http:")) && !isPath(target)
+}
+
+// isPath reports whether a target is on the visited host.
+func isPath(target []byte) bool {
+	return bytes.HasPrefix(target, []byte{'/'})
 }
 
 // findDeepLink finds the URL that opens the destination in an app on the visitor's system. Other targets have none,
@@ -108,6 +113,20 @@ func (v *visit) isInApp() bool { return overlap(&v.slot.Visit.Platforms, &v.rout
 func (v *visit) offerApp(result outcome) flow {
 	return v.show(page.Launch, result, &page.Data{
 		Lang: v.language(), ShortURL: borrowString(v.shortURL(v.request.Target)), App: borrowString(v.target),
+	})
+}
+
+// offerFilterApp offers the app that a filter has routed the visit into, beside the link's own target. Crawlers get
+// the same page.
+func (v *visit) offerFilterApp() flow {
+	if v.checkURL(v.filterRoute.url) == stop {
+		return stop
+	}
+	return v.show(page.Launch, outcomeAppOffered, &page.Data{
+		Lang:     v.language(),
+		ShortURL: borrowString(v.shortURL(v.request.Target)),
+		App:      borrowString(v.filterRoute.url),
+		Target:   borrowString(v.target),
 	})
 }
 

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"bytes"
 	"strings"
 
 	"suodi/control/protocol/safety"
@@ -30,7 +31,7 @@ func (v *visit) checkURL(url []byte) flow {
 // blockedBy returns the rule of the block list that has a URL; nil if none has.
 func (v *visit) blockedBy(url []byte) *safety.Rule {
 	blocked := v.config.Settings.Blocked.Load()
-	if blocked == nil {
+	if blocked == nil || isPath(url) {
 		return nil
 	}
 	rule, _, _ := blocked.Match(url)
@@ -41,6 +42,10 @@ func (v *visit) blockedBy(url []byte) *safety.Rule {
 // one of our domains, but an edge also answers to other names and addresses, which are unknown when a link is created.
 // Another path or scheme of the same host may belong to another server.
 func (v *visit) isItself(url []byte) bool {
+	if isPath(url) { // With another query it may be another page, as when a rule adds a parameter that is missing.
+		target, _ := cutAt(url, '#')
+		return bytes.Equal(target, v.request.Target)
+	}
 	scheme := "http://"
 	if v.seemsEncrypted() { // a proxy in front may have decrypted it
 		scheme = "https://"

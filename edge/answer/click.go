@@ -46,6 +46,9 @@ func (v *visit) clickKey() []byte {
 		}
 		return v.appendKey(v.buffers.key[:0], v.slug)
 	}
+	if v.vacancy != vacancyNone {
+		return nil
+	}
 	return v.key
 }
 

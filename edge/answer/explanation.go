@@ -37,7 +37,7 @@ func (v *visit) explainResponse() {
 	if v.domain != nil {
 		e.Domain = string(v.domain.name)
 	}
-	if v.record != nil {
+	if v.record != nil && v.vacancy == vacancyNone {
 		e.Link = string(v.linkSlug())
 	}
 	// In JSON these must be empty rather than null.
@@ -71,30 +71,35 @@ func (v *visit) explainFacts() {
 		}
 	}
 	e.Facts = map[string]any{
-		"os":             platforms[facts.OS].id,
-		"os_major":       facts.OSMajor,
-		"device":         deviceNames[min(int(facts.Device), len(deviceNames)-1)],
-		"bot":            facts.Bot,
-		"bot_reason":     classify.BotReason(facts.BotReason).String(),
-		"browser":        string(facts.Browser),
-		"browser_major":  facts.BrowserMajor,
-		"country":        string(facts.Country[:]),
-		"region":         string(facts.Region),
-		"language":       string(facts.Language),
-		"date":           facts.Date,
-		"hour":           facts.Hour,
-		"weekday":        facts.Weekday,
-		"time":           facts.Time,
-		"ip":             netip.AddrFrom16(facts.IP).Unmap().String(),
-		"asn":            facts.ASN,
-		"tags":           strings.FieldsFunc(string(facts.Tags), func(r rune) bool { return r == '\n' }),
-		"campaign":       string(facts.Campaign),
-		"host":           string(facts.Host),
-		"path":           string(facts.Path),
-		"query":          string(facts.Query),
-		"referrer":       string(facts.Referrer),
-		"user_agent":     string(facts.UserAgent),
-		"requested_with": string(facts.RequestedWith),
+		"os":              platforms[facts.OS].id,
+		"os_major":        facts.OSMajor,
+		"device":          deviceNames[min(int(facts.Device), len(deviceNames)-1)],
+		"bot":             facts.Bot,
+		"bot_reason":      classify.BotReason(facts.BotReason).String(),
+		"browser":         string(facts.Browser),
+		"browser_major":   facts.BrowserMajor,
+		"browser_family":  string(facts.BrowserFamily),
+		"browser_version": string(facts.BrowserVersion),
+		"os_version":      string(facts.OSVersion),
+		"app_version":     string(facts.AppVersion),
+		"minute":          facts.Minute,
+		"country":         string(facts.Country[:]),
+		"region":          string(facts.Region),
+		"language":        string(facts.Language),
+		"date":            facts.Date,
+		"hour":            facts.Hour,
+		"weekday":         facts.Weekday,
+		"time":            facts.Time,
+		"ip":              netip.AddrFrom16(facts.IP).Unmap().String(),
+		"asn":             facts.ASN,
+		"tags":            strings.FieldsFunc(string(facts.Tags), func(r rune) bool { return r == '\n' }),
+		"campaign":        string(facts.Campaign),
+		"host":            string(facts.Host),
+		"path":            string(facts.Path),
+		"query":           string(facts.Query),
+		"referrer":        string(facts.Referrer),
+		"user_agent":      string(facts.UserAgent),
+		"requested_with":  string(facts.RequestedWith),
 	}
 	if facts.Facts&abi.FactHash != 0 {
 		e.Facts["hash"] = strconv.FormatUint(facts.Hash, 16)
@@ -126,7 +131,7 @@ func (v *visit) explainTarget() {
 	}
 	v.trace.Target = target
 	switch {
-	case v.isRoutedByFilter():
+	case v.isRoutedByFilter(), v.vacancy != vacancyNone:
 		target.From = explain.TargetFilter
 		return // nothing is added to it
 	case v.routeNumber > 0:

@@ -34,7 +34,7 @@ func (v *visit) gather(need abi.Facts) {
 			facts.Allow, facts.Guard = abi.Set(v.record.Allow()), abi.Set(v.record.Guard())
 		}
 	}
-	if rare := need &^ (abi.FactPlatforms | abi.FactVersions | abi.FactLink); rare != 0 {
+	if rare := need &^ (classify.Derived | abi.FactLink); rare != 0 {
 		v.gatherRare(rare)
 	}
 }
@@ -50,6 +50,9 @@ func (v *visit) gatherRare(need abi.Facts) {
 	facts.RequestedWith = v.headers.evidence.RequestedWith
 	if need&abi.FactClock != 0 {
 		v.domain.clock.Fill(facts, v.now().Unix())
+	}
+	if need&abi.FactMinute != 0 {
+		v.domain.clock.FillMinute(facts, v.now().Unix())
 	}
 	if need&(abi.FactIP|abi.FactCountry|abi.FactHash|abi.FactVisitor|abi.FactASN) != 0 {
 		facts.IP = v.client().As16()

@@ -3,6 +3,7 @@ package answer
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"suodi/control/protocol/link"
 	"suodi/wasm"
@@ -21,9 +22,10 @@ type boundFilter struct {
 // filterRoute is the URL to which a filter last routed a visit in this slot. Most filters use few URLs, so it is not
 // validated again while the domains stay the same.
 type filterRoute struct {
-	url         []byte   // validated, in canonical form
-	asGiven     []byte   // by the filter
-	validatedBy *Routing // nil: it must be validated
+	url         []byte       // validated, in canonical form
+	asGiven     []byte       // by the filter
+	validatedBy *Routing     // nil: it must be validated
+	answer      *wasm.Answer // of that verdict, which says what kind of URL it may be
 }
 
 // bindFilters finds the filters that the domain and the link bind, and returns the facts that they need.
@@ -56,6 +58,11 @@ func (v *visit) runFilters() flow {
 	if decided := v.runChain(); !decided {
 		v.runBound()
 	}
+	return v.answerVerdict()
+}
+
+// answerVerdict answers a visit that the filters have denied or guided.
+func (v *visit) answerVerdict() flow {
 	switch {
 	case v.awaits(): // a limit needs a lease
 		return stop
@@ -96,22 +103,29 @@ func (v *visit) isHarmlessFailure() bool {
 // runBound runs the filters that the domain and the link bind, until one decides.
 func (v *visit) runBound() {
 	for _, filter := range v.boundFilters {
-		if v.trace == nil {
-			v.verdict = v.slot.Call(v.chain, filter.place, filter.params)
-		} else {
-			v.verdict = v.traceFilter(filter.place, filter.params)
-		}
-		v.checkVerdict()
-		if v.verdict.Action != abi.Pass {
+		if v.runOne(filter) {
 			return
 		}
 	}
+}
+
+func (v *visit) runOne(filter boundFilter) (decided bool) {
+	if v.trace == nil {
+		v.verdict = v.slot.Call(v.chain, filter.place, filter.params)
+	} else {
+		v.verdict = v.traceFilter(filter.place, filter.params)
+	}
+	v.checkVerdict()
+	return v.verdict.Action != abi.Pass
 }
 
 // checkVerdict validates a filter's verdict. The first failure of a filter is logged; the host counts all.
 func (v *visit) checkVerdict() {
 	if v.verdict.Action == abi.Route {
 		v.checkRoute()
+	}
+	if v.verdict.Answer != nil {
+		v.keepAnswer()
 	}
 	if isFilterFailure(v.verdict.Err) && v.verdict.Filter.Failures() == 1 && v.trace == nil {
 		v.config.Logger.Error("filter failed on a visit", "error", v.verdict.Err)
@@ -129,22 +143,39 @@ func isFilterFailure(err error) bool {
 // checkRoute validates the URL to which a filter routes the visit. An invalid one is the filter's failure.
 func (v *visit) checkRoute() {
 	route := &v.filterRoute
-	if v.trace == nil && route.validatedBy == v.routing && bytes.Equal(v.verdict.URL, route.asGiven) {
+	isKnown := route.validatedBy == v.routing && route.answer == v.verdict.Answer
+	if v.trace == nil && isKnown && bytes.Equal(v.verdict.URL, route.asGiven) {
 		v.slot.Accept(v.chain, &v.verdict)
 		return
 	}
 	route.validatedBy = nil
-	destination, err := link.ParseDestination(string(v.verdict.URL), link.DestinationPolicy{OwnDomains: v.routing.owns})
+	url, err := v.parseRoute(string(v.verdict.URL))
 	if err != nil {
 		v.failVerdict(err)
 		return
 	}
-	route.url = append(route.url[:0], destination.URL...)
+	route.url = append(route.url[:0], url...)
 	if v.trace == nil {
 		route.validatedBy = v.routing
+		route.answer = v.verdict.Answer
 		route.asGiven = append(route.asGiven[:0], v.verdict.URL...)
 		v.slot.Accept(v.chain, &v.verdict)
 	}
+}
+
+// parseRoute returns the canonical form of a filter's URL. Only a verdict with an answer can lead to a path or into an
+// app: for filters without answers, such URLs have always been failures.
+func (v *visit) parseRoute(url string) (string, error) {
+	policy := link.DestinationPolicy{OwnDomains: v.routing.owns}
+	switch {
+	case v.filterOpensApp():
+		scheme, _, _ := strings.Cut(url, ":")
+		policy.Schemes = []string{scheme}
+	case v.verdict.Answer != nil && strings.HasPrefix(url, "/"):
+		return link.ParsePath(url)
+	}
+	destination, err := link.ParseDestination(url, policy)
+	return destination.URL, err
 }
 
 // failVerdict replaces an invalid verdict by that of the filter's fail mode.
@@ -157,4 +188,4 @@ func (v *visit) failVerdict(err error) {
 }
 
 // isRoutedByFilter reports whether a filter has chosen the target.
-func (v *visit) isRoutedByFilter() bool { return v.verdict.Action == abi.Route }
+func (v *visit) isRoutedByFilter() bool { return v.verdict.Action == abi.Route && !v.filterOpensApp() }

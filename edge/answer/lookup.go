@@ -9,6 +9,9 @@ import (
 // lookUp finds the link's record: by the slug, else by a prefix of the path if the link serves paths below its slug,
 // else by the slug without attached text.
 func (v *visit) lookUp() flow {
+	if v.vacancy != vacancyNone {
+		return proceed
+	}
 	links := v.config.Links
 	wasComplete := links.Complete()
 	record, found := v.lookUpSlug(v.slug)
@@ -26,7 +29,7 @@ func (v *visit) lookUp() flow {
 	case !found && (!wasComplete || !links.Complete()): // a file that was damaged meanwhile may have held the link
 		return v.showUnavailable(outcomeIncomplete)
 	case !found:
-		return v.showNotFound(outcomeNotFound)
+		return v.findVacancy(vacancySlug)
 	case record == nil: // a newer control plane has written it
 		return v.showUnavailable(outcomeUnusable)
 	}

@@ -113,6 +113,17 @@ func (r *Response) add(name, value string) {
 	field.Value = append(field.Value[:0], value...)
 }
 
+// set adds a header, in place of the one with that name if there is one.
+func (r *Response) set(name, value string) {
+	for i := range r.Fields {
+		if field := &r.Fields[i]; field.Name == name {
+			field.Value = append(field.Value[:0], value...)
+			return
+		}
+	}
+	r.add(name, value)
+}
+
 // setBody sets the content type and a copy of the body.
 func (r *Response) setBody(contentType string, body []byte) {
 	r.add(fieldContentType, contentType)

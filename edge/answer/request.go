@@ -5,8 +5,6 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
-
-	"suodi/edge/page"
 )
 
 const (
@@ -34,8 +32,7 @@ func (v *visit) readKey() flow {
 	if len(request.Target) > MaxTarget {
 		return v.showBadRequest(statusTargetTooLong)
 	}
-	isPath := len(request.Target) > 0 && request.Target[0] == '/'
-	if !isPath && !request.relativize() { // such as "*"
+	if !isPath(request.Target) && !request.relativize() { // such as "*"
 		return v.showBadRequest(statusBadRequest)
 	}
 	host, valid := normalizeHost(v.buffers.host[:], request.Host)
@@ -52,6 +49,9 @@ func (v *visit) readKey() flow {
 	path, query := cutAt(request.Target, '?')
 	if query != nil {
 		v.query = query[1:]
+	}
+	if string(path) == "/" {
+		return v.findVacancy(vacancyRoot)
 	}
 	if v.answerReserved(path) == proceed {
 		return v.readSlug(path)
@@ -120,6 +120,9 @@ func normalizeHost(room, header []byte) (host []byte, valid bool) {
 
 // readSlug reads the slug of a path.
 func (v *visit) readSlug(path []byte) flow {
+	if !isOrdinaryPath(path) {
+		return v.findVacancy(vacancyDotPath)
+	}
 	encoded := withoutBreaks(path)[1:]
 	slug, valid := decodeSlug(v.buffers.decodedPath[:0], encoded)
 	if valid && slug == nil && v.domain.hasPrefixes { // it is longer than any slug, but may be a path below one
@@ -129,7 +132,7 @@ func (v *visit) readSlug(path []byte) flow {
 		return v.showBadRequest(statusBadRequest)
 	}
 	if slug == nil {
-		return v.showPage(page.NotFound, outcomeNotFound)
+		return v.findVacancy(vacancyLong)
 	}
 	slug, v.preview = cutLast(slug, '+')
 	v.slug, v.slashed = cutLast(slug, '/') // some apps write links with one

@@ -31,11 +31,8 @@ func isOrdinaryPath(target []byte) bool {
 	return bytes.HasPrefix(target, []byte{'/'}) && !bytes.HasPrefix(target, []byte(pathReserved))
 }
 
-// answerReserved answers the paths that are not slugs.
+// answerReserved answers the paths that are the edge's own.
 func (v *visit) answerReserved(path []byte) flow {
-	if string(path) == "/" {
-		return v.answerRoot()
-	}
 	if found := v.domain.files.at(path); found != nil {
 		return v.sendFile(found, "public, max-age=300")
 	}
@@ -60,7 +57,7 @@ func (v *visit) answerReserved(path []byte) flow {
 	if proof, found := v.challengeProof(path); found {
 		return v.sendFile(&file{contentType: typeText, body: proof}, cacheNever)
 	}
-	return v.showPage(page.NotFound, outcomeReserved)
+	return proceed
 }
 
 // answerRoot answers a visit to the bare domain.

@@ -19,9 +19,12 @@ const (
 	samplesAtOnce = 10 // how many more may be kept after each sampleEvery
 )
 
+// sampledFacts leave out what the control plane can work out itself, and nodes of version 0.3 could not decode.
+const sampledFacts = abi.KnownFacts &^ (abi.FactFullVersions | abi.FactMinute)
+
 // Sample is a recent visit, so that an admin who pushes a filter can see its verdict on it.
 type Sample struct {
-	Visit []byte // all facts, encoded by package abi; the address is truncated to its network
+	Visit []byte // the sampledFacts, encoded by package abi; the address is truncated to its network
 	Link  []byte // the key of the link, which may differ from the requested path
 }
 
@@ -56,11 +59,11 @@ func (s *samples) take(v *visit) {
 		return
 	}
 	defer s.mu.Unlock()
-	v.gather(abi.KnownFacts)
+	v.gather(sampledFacts)
 	facts := &v.slot.Visit
 	facts.IP = networkOf(netip.AddrFrom16(facts.IP).Unmap()).Addr().As16()
 	facts.Visitor = bits.Reverse64(facts.Hash) // it differs by link, so that nobody can be followed from one to another
-	size, err := facts.Encode(s.room[:], abi.KnownFacts, nil)
+	size, err := facts.Encode(s.room[:], sampledFacts, nil)
 	if err != nil {
 		return // filters could not get it either
 	}

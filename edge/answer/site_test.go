@@ -34,6 +34,7 @@ var explainKey = bytes.Repeat([]byte{7}, 32)
 // site is an Answerer with all that it reaches in memory.
 type site struct {
 	*answer.Answerer
+	filters  *wasm.Host
 	settings answer.Settings
 	links    memoryLinks
 	leases   memoryLeases
@@ -54,7 +55,7 @@ func newSite(t *testing.T) *site {
 	routing, err := answer.NewRouting([]answer.Domain{{Name: siteDomain, Message: domain}}, classifier.Catalog())
 	check(t, err)
 
-	s := &site{links: memoryLinks{}}
+	s := &site{filters: host, links: memoryLinks{}}
 	s.settings.Routing.Store(routing)
 	s.settings.Keys.Store(&answer.Keys{Explain: explainKey, Password: []byte("signs cookies")})
 	s.Answerer = answer.New(answer.Config{

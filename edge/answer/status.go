@@ -19,10 +19,11 @@ import (
 //	302  the same, or an ended link, if there is a fallback redirectToFallback
 //	404  paused; 451: banned; 410: expired or used up       show
 //	403  refused by a filter or a block list                show
+//	     404, 410, 451 or 503 if the filter says so         showChosenRefusal
 //	200  guides, countdowns, password forms, live codes,    show
 //	     pages of links, previews, buttons that open apps
 //	302  a password form that was asked for without HTTPS   redirectPasswordFormToHTTPS
-//	3xx  the link's own status; 303 after a password form   redirectToTarget
+//	3xx  a filter's or the link's; 303 after a password     redirectToTarget
 //	500  a panic                                            answerPanic
 //
 // A page's status is that of its kind, in the table statuses of edge/page/page.go. A shop's own pages also send
@@ -58,6 +59,9 @@ const RetryAfter = "5"
 
 // redirect is the last step: it sends the visit to its target, directly or by a page.
 func (v *visit) redirect() flow {
+	if v.filterOpensApp() {
+		return v.offerFilterApp()
+	}
 	if opensApp(v.target) {
 		return v.offerApp(outcomeAppOffered)
 	}
@@ -80,6 +84,9 @@ func (v *visit) redirect() flow {
 // the password again.
 func (v *visit) redirectToTarget() flow {
 	status := v.record.Status()
+	if len(v.answers) > 0 {
+		status = v.redirectStatus(status)
+	}
 	if v.post && v.record.PasswordHash() != nil {
 		status = statusSeeOther
 	}

@@ -56,15 +56,21 @@ func (v *visit) takeSteps() {
 	}
 }
 
-// takeStepsAfterLink takes the steps of a visit whose link has been found.
+// takeStepsAfterLink takes the steps of a visit whose link has been found, or that filters are to see without one.
 func (v *visit) takeStepsAfterLink() {
-	if v.slowPath {
+	switch {
+	case v.vacancy != vacancyNone:
+		v.take(stepsWithoutLink) // nolink.go
+	case v.slowPath:
 		v.take(slowAfterLink)
-	} else {
+	default:
 		v.take(fastAfterLink)
 	}
+	if len(v.answers) > 0 && !v.awaits() {
+		v.addFilterHeaders()
+	}
 	// Facts has a bit for each fact about the visitor that has been gathered, which begins just before filters run.
-	reachedFilters := v.slot.Visit.Facts != 0
+	reachedFilters := v.slot.Visit.Facts != 0 && v.vacancy == vacancyNone
 	if reachedFilters && v.trace == nil && !v.awaits() {
 		v.answerer.samples.take(v) // New versions of filters are tried on recent visits.
 	}

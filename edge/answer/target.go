@@ -23,6 +23,9 @@ func (v *visit) chooseTarget() flow {
 			v.target = v.buffers.target
 		}
 	}
+	if len(v.added) > 0 && !v.isRoutedByFilter() {
+		v.addToTarget()
+	}
 	if v.trace != nil {
 		v.explainTarget()
 	}

@@ -118,7 +118,7 @@ func (t *trace) addStep(name string, began time.Time) {
 func (v *visit) traceChain(from int) wasm.Outcome {
 	for place := from; place < v.chain.Len(); place++ {
 		verdict := v.traceFilter(place, nil)
-		if verdict.Action != abi.Pass || verdict.Err != nil {
+		if verdict.Action != abi.Pass || verdict.Err != nil || verdict.Answer != nil {
 			return verdict
 		}
 	}
@@ -158,6 +158,7 @@ func (v *visit) traceFilter(place int, params []byte) wasm.Outcome {
 func (v *visit) traceFailure(err error) wasm.Outcome {
 	verdict := v.verdict
 	verdict.URL = nil
+	verdict.Answer = nil
 	verdict.Code = 0
 	verdict.Err = err
 	verdict.Action = abi.Pass

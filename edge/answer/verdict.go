@@ -14,6 +14,9 @@ import (
 
 // answerDenied answers a visit that a filter has denied.
 func (v *visit) answerDenied() flow {
+	if kind, isChosen := v.refusalPage(); isChosen {
+		return v.showChosenRefusal(kind)
+	}
 	allowed := v.isAllowed()
 	if !allowed && v.answerAsLinkSays() == stop {
 		return stop

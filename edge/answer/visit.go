@@ -46,14 +46,17 @@ type visitState struct {
 	// The link.
 	key      []byte
 	record   link.Record
-	subpath  []byte // the path below the link's slug, as it was sent; nil if the slug is the whole path
-	slowPath bool   // the visit takes the slow steps, too
+	subpath  []byte  // the path below the link's slug, as it was sent; nil if the slug is the whole path
+	slowPath bool    // the visit takes the slow steps, too
+	vacancy  vacancy // what it has found instead, if filters are to see it; the record is then a blank one
 
 	// What filters and leases have decided.
 	boundFilters []boundFilter // of the domain and the link
 	verdict      wasm.Outcome
-	numbered     bool   // the visit has asked for its number
-	number       uint64 // from 1; 0: unknown or not needed
+	answers      []*wasm.Answer // of all verdicts so far
+	added        []byte         // the query that these add to the link's own targets
+	numbered     bool           // the visit has asked for its number
+	number       uint64         // from 1; 0: unknown or not needed
 
 	// Where the visit goes.
 	target       []byte
@@ -85,22 +88,25 @@ type buffers struct {
 	unlockToken  [64]byte
 	openingTime  [96]byte
 	boundFilters [2 * link.MaxFilters]boundFilter
+	answers      [maxAnswers]*wasm.Answer
 	routeFacts   link.Facts
 	forwarding   forwarding
 	click        click.Click
 
-	foldedSlug     []byte
-	filledTarget   []byte // with its placeholders filled in
-	target         []byte // with what is forwarded
-	forwardedQuery []byte
-	deepLink       []byte
-	intentURL      []byte // what an Android app opens
-	intentFallback []byte
-	shortURL       []byte
-	reason         []byte // on a page
-	cookie         []byte
-	clickQuery     []byte
-	limitKey       []byte
+	foldedSlug      []byte
+	filledTarget    []byte // with its placeholders filled in
+	target          []byte // with what is forwarded
+	forwardedQuery  []byte
+	added           []byte
+	targetWithAdded []byte
+	deepLink        []byte
+	intentURL       []byte // what an Android app opens
+	intentFallback  []byte
+	shortURL        []byte
+	reason          []byte // on a page
+	cookie          []byte
+	clickQuery      []byte
+	limitKey        []byte
 }
 
 // awaited is what a visit has to wait for outside its slot. At most one field is set.

@@ -147,6 +147,44 @@ var messages = [kinds][languages]message{
 			Hint:  "请稍等片刻，再刷新这个页面。",
 		},
 	},
+	Gone: {
+		English: {
+			Title: "This page is gone",
+			Text:  "Its publisher has removed it for good.",
+			Note:  true,
+		},
+		Chinese: {
+			Title: "这个页面已不存在",
+			Text:  "发布者已将它永久移除。",
+			Note:  true,
+		},
+	},
+	Withheld: {
+		English: {
+			Title: "Not available for legal reasons",
+			Text:  "Its publisher may not show this page here.",
+			Note:  true,
+		},
+		Chinese: {
+			Title: "因法律原因无法访问",
+			Text:  "发布者不能在这里提供这个页面。",
+			Note:  true,
+		},
+	},
+	Maintenance: {
+		English: {
+			Title: "Closed for maintenance",
+			Text:  "This page will be back when the work is done.",
+			Hint:  "The link stays the same: open it again later.",
+			Note:  true,
+		},
+		Chinese: {
+			Title: "正在维护",
+			Text:  "维护结束后，这个页面会恢复访问。",
+			Hint:  "链接不变，请稍后再打开。",
+			Note:  true,
+		},
+	},
 	BadRequest: {
 		English: {
 			Title: "This request could not be read",

@@ -31,6 +31,9 @@ const (
 	Closed                  // a closed live code, with a link to continue
 	Links                   // a page of links
 	Card                    // a link's own preview card, the same for everyone
+	Gone                    // a filter says that it is gone for good
+	Withheld                // a filter withholds it for legal reasons
+	Maintenance             // a filter says that it is closed for a while
 	kinds       = iota
 )
 
@@ -59,6 +62,9 @@ var kindNames = [kinds]string{
 	Closed:      "closed",
 	Links:       "links",
 	Card:        "card",
+	Gone:        "gone",
+	Withheld:    "withheld",
+	Maintenance: "maintenance",
 }
 
 // String returns the kind's name.
@@ -95,6 +101,9 @@ var statuses = [kinds]int{
 	Closed:      200,
 	Links:       200,
 	Card:        200,
+	Gone:        410,
+	Withheld:    451,
+	Maintenance: 503,
 }
 
 // Status returns the HTTP status of a page. BadRequest gives 400; the page's texts also
@@ -119,7 +128,7 @@ type Data struct {
 	// Open show it; if empty, they use their own name for Platform.
 	PlatformName string
 	// Reason is the reason given by the filter or by whoever banned the link, in the
-	// page's language. Guide, Refused, Banned and Blocked show it; Closed shows its
+	// page's language. Guide and the pages that refuse show it; Closed shows its
 	// group's farewell message.
 	Reason string
 

@@ -205,6 +205,9 @@ var plans = [kinds]plan{
 	Closed:      {template: "message.html"},
 	Links:       {template: "links.html", style: "links.css", pictures: "data:"},
 	Card:        {template: "card.html", style: "card.css", bare: true},
+	Gone:        {template: "message.html"},
+	Withheld:    {template: "message.html"},
+	Maintenance: {template: "message.html"},
 }
 
 // sheet is a plan with its files read.

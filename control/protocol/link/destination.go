@@ -358,3 +358,15 @@ func withoutUserinfo(s string) string {
 
 // shorten keeps a hint that repeats an address to a readable length.
 func shorten(hint string) string { return Refuse("", hint, "", "").Value }
+
+// ParsePath returns the canonical form of a destination on the visited host: a path, perhaps with a query and a
+// fragment. The error is a *FieldError for the field "url".
+func ParsePath(s string) (string, error) {
+	if err := checkURLText(s); err != nil {
+		return "", err
+	}
+	if !strings.HasPrefix(s, "/") || strings.HasPrefix(s, "//") {
+		return "", refuseURL(s, "is not a path", "begin it with one slash; browsers take what follows two for a host")
+	}
+	return string(appendTail(nil, s, false)), nil
+}

@@ -175,6 +175,9 @@ func (r Record) Revision() Revision {
 	return Revision{Epoch: binary.LittleEndian.Uint32(r[offEpoch:]), Index: binary.LittleEndian.Uint64(r[offIndex:])}
 }
 
+// BlankRecord returns a record without a destination or any setting, to stand where there is no link.
+func BlankRecord() Record { return make(Record, recordHead) }
+
 // IsPlain reports whether the link has only a destination, platform sets,
 // filters, expiry and fallback: no gates, targets, forwarding, deep links or
 // preview card.

@@ -21,7 +21,7 @@ func (c *Checker) checkRoutes(routes, had []link.Route) (problems link.Problems)
 		problems = append(problems, c.checkPlatforms(in+"os", route.When.OS, known)...)
 		problems = append(problems, c.checkPlatforms(in+"devices", route.When.Devices, known)...)
 		for _, id := range slices.Concat(route.When.Platforms, route.When.OS, route.When.Devices) {
-			if c.platforms[id] == visit.Crawler || id == visit.Bot {
+			if visit.IsRobot(id, c.platforms[id]) {
 				problems = append(problems, &link.FieldError{
 					Field: in + "platforms", Value: id, Reason: "is a crawler, and routes cannot test for crawlers",
 					Hint: "list platforms that people use: crawlers and previews are redirected in the same way as people on that platform",
@@ -37,7 +37,7 @@ func (c *Checker) checkRoutes(routes, had []link.Route) (problems link.Problems)
 // checkKind refuses platforms of another kind than the field's.
 func (c *Checker) checkKind(field string, ids []string, want visit.Kind) (problems link.Problems) {
 	for _, id := range ids {
-		if kind, ok := c.platforms[id]; ok && kind != want && kind != visit.Crawler && id != visit.Bot {
+		if kind, ok := c.platforms[id]; ok && kind != want && !visit.IsRobot(id, kind) {
 			problems = append(problems, &link.FieldError{
 				Field: field, Value: id, Reason: fmt.Sprintf("is a platform of kind %s, not %s", kind, want), Hint: "move it to platforms",
 			})
