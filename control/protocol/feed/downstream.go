@@ -164,7 +164,7 @@ func (e *Edge) toProto(key uint64) *feedpb.EdgeState {
 	return &feedpb.EdgeState{
 		Key: key, Id: e.ID, Via: e.Via, Version: e.Version, ConnectedAt: e.ConnectedAt.UnixNano(),
 		Revision: FromRevision(e.Revision), Boot: e.Boot, Filters: e.Filters, Report: e.report, Relay: e.Relay,
-		AcknowledgedAt: acknowledged, IoUring: e.IOUring, Preparing: fromRevisions(e.Preparing),
+		AcknowledgedAt: acknowledged, IoUring: e.IOUring, Preparing: fromRevisions(e.Preparing), Level: uint32(e.Level),
 	}
 }
 
@@ -236,6 +236,7 @@ func (e *Edge) fromProto(state *feedpb.EdgeState, relay string) {
 	e.ID, e.Version, e.ConnectedAt, e.Revision = state.GetId(), state.GetVersion(), at, ToRevision(state.GetRevision())
 	e.Filters, e.Boot, e.Relay, e.IOUring = state.GetFilters(), state.GetBoot(), state.GetRelay(), state.GetIoUring()
 	e.Preparing = toRevisions(state.GetPreparing())
+	e.Level = Level(state.GetLevel())
 	e.Via = append([]string{relay}, state.GetVia()...)
 	if at := state.GetAcknowledgedAt(); at > 0 { // less: nothing yet
 		e.AcknowledgedAt = time.Unix(0, at)

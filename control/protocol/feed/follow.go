@@ -284,6 +284,7 @@ func (f *follower) newHello() *feedpb.Hello {
 		ClusterId: cluster, Revision: FromRevision(revision), RecordFormats: recordFormats,
 		Frames: true, Signed: f.config.Verifier != nil, Buckets: Buckets, Runs: true,
 		Relay: f.config.Relay != nil, IoUring: f.config.IOUring, Looks: true, Boot: bootOf(f.replica),
+		Level: uint32(LatestLevel),
 	}
 	_, hello.Answers = f.replica.(Answerer)
 	if resumer, ok := f.replica.(Resumer); ok {

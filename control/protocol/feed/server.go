@@ -157,6 +157,7 @@ type Edge struct {
 	Preparing   []link.Revision // changes to filters up to Revision that are not in force yet
 	Boot        uint64          // changes whenever the edge's program starts
 	Answers     bool            // whether it answers asks
+	Level       Level           // 0 also behind a relay that does not pass it on
 	// Tallies is from the last report of this connection, if it has Reported. It
 	// must not be modified.
 	Tallies  []*feedpb.FilterTally

@@ -47,6 +47,7 @@ func newSubscriber(hello *feedpb.Hello, now time.Time) *subscriber {
 		edge: Edge{
 			ID: hello.GetEdgeId(), Version: hello.GetVersion(), ConnectedAt: now,
 			Boot: hello.GetBoot(), Answers: hello.GetAnswers(), Relay: hello.GetRelay(), IOUring: hello.GetIoUring(),
+			Level: Level(hello.GetLevel()),
 		},
 		behind: map[uint64]*downstreamEdge{}, connectedAt: time.Now(), hello: hello,
 		leasing: newRequests(come, atOnce(maxLeasing, maxLeasingRelay)), collecting: newRequests(come, atOnce(maxCollecting, maxCollectingRelay)),

@@ -4,13 +4,16 @@
 package list
 
 import (
+	"fmt"
 	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/safety"
+	"suodi/wasm/visit/parts"
 )
 
 // Kind is what the entries of a list are.
@@ -22,6 +25,7 @@ const (
 	Networks Kind = "networks"
 	Words    Kind = "words" // any text
 	Slugs    Kind = "slugs"
+	Parts    Kind = "parts" // found anywhere in a text, whatever the case of ASCII letters
 )
 
 // Name matches the names that lists may have: rules write lists.NAME.
@@ -39,11 +43,40 @@ func (k Kind) Parse(text []byte) (l *safety.List, wrong []*safety.LineError, mor
 		add, signs, l.Type = func(text string) string { return addNetwork(l, text) }, "#;", safety.PartNetworks
 	case Words:
 		add, signs, l.Type = func(text string) string { return addWord(l, text) }, "", safety.PartWords
+	case Parts:
+		add, signs, l.Type = func(text string) string { return addWord(l, lowerASCII(text)) }, "", safety.PartWords
 	case Slugs:
 		add, signs, l.Type = func(text string) string { return addSlug(l, text) }, "", safety.PartWords
 	}
 	wrong, more, err = l.Read(string(text), signs, add)
+	if err == nil {
+		err = k.CheckSize(l.Hosts)
+	}
 	return l, wrong, more, err
+}
+
+// CheckSize refuses entries that are too many for one list of parts. Its error completes "the list has".
+func (k Kind) CheckSize(entries []string) error {
+	if k != Parts {
+		return nil
+	}
+	size := 0
+	for _, entry := range entries {
+		size += len(entry)
+	}
+	if size > parts.MaxBytes {
+		return fmt.Errorf("%d bytes of parts; the limit is %d", size, parts.MaxBytes)
+	}
+	return nil
+}
+
+func lowerASCII(text string) string {
+	return strings.Map(func(r rune) rune {
+		if 'A' <= r && r <= 'Z' {
+			return unicode.ToLower(r)
+		}
+		return r
+	}, text)
 }
 
 // Guess returns the kind that most lines look like.
@@ -105,4 +138,4 @@ func addSlug(l *safety.List, text string) string {
 }
 
 // Has reports whether a kind exists.
-func Has(k Kind) bool { return slices.Contains([]Kind{Hosts, Networks, Words, Slugs}, k) }
+func Has(k Kind) bool { return slices.Contains([]Kind{Hosts, Networks, Words, Slugs, Parts}, k) }

@@ -8,6 +8,7 @@ import (
 	"unique"
 
 	"suodi/control/protocol/safety"
+	"suodi/wasm/visit/parts"
 )
 
 // Set finds entries of a list. It is immutable; a nil one is empty. Words and hosts are found as those of
@@ -16,6 +17,7 @@ import (
 type Set struct {
 	kind  Kind
 	texts *safety.Set
+	parts *parts.Automaton // nil for other kinds
 	four  []uint32
 	// from has the index in four of the first limit for each of the first 16 bits, so that few limits are
 	// searched.
@@ -42,6 +44,8 @@ type Builder struct {
 	kind     Kind
 	texts    *safety.Builder
 	networks []netip.Prefix
+	parts    []parts.Part
+	size     int // of the parts
 }
 
 // NewBuilder returns a builder of a list.
@@ -53,6 +57,9 @@ func NewBuilder(kind Kind) *Builder {
 
 // Add adds a part of the list, as package safety encodes them.
 func (b *Builder) Add(part safety.Part, content []byte) error {
+	if b.kind == Parts {
+		return safety.EachEntry(part, content, b.addPart)
+	}
 	if b.kind != Networks {
 		return b.texts.Add(part, content)
 	}
@@ -63,9 +70,20 @@ func (b *Builder) Add(part safety.Part, content []byte) error {
 	})
 }
 
+// addPart leaves out what exceeds the limit, as a list may for a moment while it is being replaced.
+func (b *Builder) addPart(entry []byte) {
+	if len(entry) > 0 && b.size+len(entry) <= parts.MaxBytes {
+		b.size += len(entry)
+		b.parts = append(b.parts, parts.Part{Text: string(entry), Marks: 1})
+	}
+}
+
 // Set returns the set of all that was added.
 func (b *Builder) Set() *Set {
 	s := &Set{kind: b.kind, texts: b.texts.Set()}
+	if b.kind == Parts {
+		s.parts, _ = parts.New(b.parts, true) // It fails only for parts that are too long.
+	}
 	slices.SortFunc(b.networks, func(x, y netip.Prefix) int {
 		return cmp.Or(x.Addr().Compare(y.Addr()), cmp.Compare(x.Bits(), y.Bits())) // the largest first
 	})
@@ -151,8 +169,14 @@ func (k Kind) Set(text []byte) (*Set, error) {
 	return b.Set(), nil
 }
 
-// Has reports whether a text is on the list; a host also if a parent domain of it is. It does not allocate.
-func (s *Set) Has(text []byte) bool { return s != nil && s.texts.Has(text, s.kind == Hosts) }
+// Has reports whether a text is on the list; a host also if a parent domain of it is, and any text if it contains one
+// of a list's parts. It does not allocate.
+func (s *Set) Has(text []byte) bool {
+	if s != nil && s.parts != nil {
+		return s.parts.Any(text)
+	}
+	return s != nil && s.texts.Has(text, s.kind == Hosts)
+}
 
 // HasAddress reports whether an address, IPv4 as ::ffff:a.b.c.d, is in one of the list's networks.
 func (s *Set) HasAddress(address *[16]byte) bool {

@@ -30,6 +30,7 @@ func TestHas(t *testing.T) {
 	}{
 		{list.Hosts, "www.Rival.example # tea\n0.0.0.0 other.example\n", "rival.example shop.rival.example other.example", "notrival.example example rival.example.org"},
 		{list.Words, "spring sale\n# comment\n#\nС#\n#sale\n", "С# #sale", "spring sale! С # comment"},
+		{list.Parts, "GPTBot\nccbot/\n微信\n", "Mozilla/5.0(gptbot/1.0) CCBot/2.0 x微信y", "GPT-Bot ccbot 微"},
 		{list.Slugs, "a/b\n微\n", "a/b 微", "a b"},
 		{
 			list.Networks, "192.0.2.0/25\n192.0.2.128/25 ; two halves\n10.0.0.0/8\n10.1.0.0/16\n255.255.255.255\n2001:db8::/32\n2001:db8:1::/48\n::1\n2001:db9:0:0:8000::/65\n",
@@ -52,6 +53,17 @@ func TestHas(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestPartsHaveALimit(t *testing.T) {
+	t.Parallel()
+	var text strings.Builder
+	for i := range 7000 {
+		fmt.Fprintf(&text, "robot%05d\n", i)
+	}
+	if _, _, _, err := list.Parts.Parse([]byte(text.String())); err == nil || !strings.Contains(err.Error(), "70000 bytes") {
+		t.Errorf("7,000 parts of ten bytes: %v", err)
 	}
 }
 

@@ -1260,6 +1260,7 @@ type EdgeState struct {
 	AcknowledgedAt int64                  `protobuf:"varint,11,opt,name=acknowledged_at,json=acknowledgedAt,proto3" json:"acknowledged_at,omitempty"` // of revision, Unix nanoseconds; 0: not yet
 	IoUring        bool                   `protobuf:"varint,12,opt,name=io_uring,json=ioUring,proto3" json:"io_uring,omitempty"`
 	Preparing      []*Revision            `protobuf:"bytes,200,rep,name=preparing,proto3" json:"preparing,omitempty"` // as in Ack
+	Level          uint32                 `protobuf:"varint,1210,opt,name=level,proto3" json:"level,omitempty"`       // as in Hello
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -1385,6 +1386,13 @@ func (x *EdgeState) GetPreparing() []*Revision {
 	return nil
 }
 
+func (x *EdgeState) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
+	}
+	return 0
+}
+
 // Revision orders changes: epochs first, then indexes within one.
 type Revision struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1456,6 +1464,7 @@ type Hello struct {
 	IoUring       bool                   `protobuf:"varint,13,opt,name=io_uring,json=ioUring,proto3" json:"io_uring,omitempty"`                         // it serves visitors with io_uring
 	Runs          bool                   `protobuf:"varint,14,opt,name=runs,proto3" json:"runs,omitempty"`                                              // it supports empty_after of buckets in a snapshot
 	Looks         bool                   `protobuf:"varint,200,opt,name=looks,proto3" json:"looks,omitempty"`                                           // it leaves a server that is behind by itself, if another is better
+	Level         uint32                 `protobuf:"varint,1210,opt,name=level,proto3" json:"level,omitempty"`                                          // which of what later versions added it can do, see feed.Level
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1593,6 +1602,13 @@ func (x *Hello) GetLooks() bool {
 		return x.Looks
 	}
 	return false
+}
+
+func (x *Hello) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
+	}
+	return 0
 }
 
 // Resume is the progress of an interrupted snapshot.
@@ -4881,7 +4897,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05edges\x18\x01 \x03(\v2\x18.suodi.feed.v1.EdgeStateR\x05edges\x12\x12\n" +
 	"\x04gone\x18\x02 \x03(\x04R\x04gone\x121\n" +
 	"\areached\x18\x03 \x01(\v2\x17.suodi.feed.v1.RevisionR\areached\x12\x13\n" +
-	"\x04left\x18\xc8\x01 \x03(\tR\x04left\"\xbd\x03\n" +
+	"\x04left\x18\xc8\x01 \x03(\tR\x04left\"\xd4\x03\n" +
 	"\tEdgeState\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x04R\x03key\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x10\n" +
@@ -4896,10 +4912,11 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	" \x01(\bR\x05relay\x12'\n" +
 	"\x0facknowledged_at\x18\v \x01(\x03R\x0eacknowledgedAt\x12\x19\n" +
 	"\bio_uring\x18\f \x01(\bR\aioUring\x126\n" +
-	"\tpreparing\x18\xc8\x01 \x03(\v2\x17.suodi.feed.v1.RevisionR\tpreparing\"6\n" +
+	"\tpreparing\x18\xc8\x01 \x03(\v2\x17.suodi.feed.v1.RevisionR\tpreparing\x12\x15\n" +
+	"\x05level\x18\xba\t \x01(\rR\x05level\"6\n" +
 	"\bRevision\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x14\n" +
-	"\x05index\x18\x02 \x01(\x04R\x05index\"\xb8\x03\n" +
+	"\x05index\x18\x02 \x01(\x04R\x05index\"\xcf\x03\n" +
 	"\x05Hello\x12\x17\n" +
 	"\aedge_id\x18\x01 \x01(\tR\x06edgeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x1d\n" +
@@ -4917,7 +4934,8 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05relay\x18\f \x01(\bR\x05relay\x12\x19\n" +
 	"\bio_uring\x18\r \x01(\bR\aioUring\x12\x12\n" +
 	"\x04runs\x18\x0e \x01(\bR\x04runs\x12\x15\n" +
-	"\x05looks\x18\xc8\x01 \x01(\bR\x05looks\"l\n" +
+	"\x05looks\x18\xc8\x01 \x01(\bR\x05looks\x12\x15\n" +
+	"\x05level\x18\xba\t \x01(\rR\x05level\"l\n" +
 	"\x06Resume\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x12\n" +
