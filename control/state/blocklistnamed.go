@@ -10,6 +10,7 @@ import (
 
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
+	"suodi/control/protocol/list"
 	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -52,6 +53,9 @@ func publishedKey(name string) []byte {
 // namedListVersion is the cluster version that an operation needs if it changes a named list, else 0.
 func namedListVersion(op *statepb.Operation) uint32 {
 	for _, l := range []*statepb.Blocklist{op.GetPutBlocklist().GetList(), op.GetEditBlocklist().GetList()} {
+		if l.GetKind() == string(list.Parts) {
+			return answersVersion
+		}
 		if isNamed(l.GetName()) || l.GetKind()+l.GetUrl()+l.GetProblem() != "" || l.GetMinutes() != 0 || l.GetChanges() != 0 {
 			return listVersion
 		}

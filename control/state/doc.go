@@ -83,6 +83,7 @@
 //	G t                       ConfirmedTime, by which things expire
 //	G m node-id               Member
 //	G r                       rev KeepTrash     how long links stay in the trash
+//	G g                       PutGuard          whether risky changes need a confirmation from everybody
 //	G R                       DeletionNotes, until when links were moved to the trash
 //	G d zone                  RemindLive        the last reminder sent to staff of a time zone
 //	G a about                 Announce          the day on which something was last announced

@@ -14,11 +14,31 @@ import (
 
 // DryRun returns the result that a command would have, and changes nothing but the command.
 func DryRun(r raftstore.Reader, command *statepb.Command) (*statepb.Result, error) {
-	head, err := Head(r)
+	rehearsal, err := Rehearse(r)
 	if err != nil {
 		return nil, err
 	}
-	a := &applier{batch: &draft{Reader: whole(r), written: map[string][]byte{}}, revision: link.Revision{Epoch: head.Epoch, Index: head.Index + 1}}
+	return rehearsal.Apply(command)
+}
+
+// Rehearsal reads the state as it would be after some commands. It is valid as long as the view that it began with.
+type Rehearsal struct {
+	raftstore.Reader
+	batch *draft
+	last  link.Revision
+}
+
+// Rehearse begins a rehearsal.
+func Rehearse(r raftstore.Reader) (*Rehearsal, error) {
+	head, err := Head(r)
+	batch := &draft{Reader: whole(r), written: map[string][]byte{}}
+	return &Rehearsal{Reader: batch, batch: batch, last: head}, err
+}
+
+// Apply returns the result that a command would have after the earlier ones. It may change the command.
+func (r *Rehearsal) Apply(command *statepb.Command) (*statepb.Result, error) {
+	r.last.Index++
+	a := &applier{batch: r.batch, revision: r.last}
 	return a.applyOne(command)
 }
 

@@ -204,7 +204,7 @@ func (m *filterChange) putInForce(version uint32) error {
 }
 
 // rollbackFilter ends the canary. If none runs, it puts the previous version in force again; after
-// the first version, none is in force.
+// the first version, none is in force. Who rolls back after a halt means the canary: see acknowledgeHalt.
 func (a *applier) rollbackFilter(op *statepb.RollbackFilter) (*statepb.Outcome, error) {
 	name := op.GetName()
 	m, out, err := a.filterToChange(name, op.GetExpected())
@@ -215,6 +215,13 @@ func (a *applier) rollbackFilter(op *statepb.RollbackFilter) (*statepb.Outcome, 
 		if err := m.endCanary(); err != nil {
 			return nil, err
 		}
+		return m.done()
+	}
+	meantCanary, err := m.acknowledgeHalt()
+	if err != nil {
+		return nil, err
+	}
+	if meantCanary {
 		return m.done()
 	}
 	previous := m.GetCurrent()

@@ -1,8 +1,11 @@
 package state
 
 import (
+	"slices"
+
 	"suodi/control/protocol/feed"
 	"suodi/control/state/statepb"
+	"suodi/raftstore"
 )
 
 // FullShare is the share of a canary that gets every visit.
@@ -84,4 +87,48 @@ func (a *applier) haltCanary(op *statepb.HaltCanary) (*statepb.Outcome, error) {
 		return nil, err
 	}
 	return m.done()
+}
+
+// Halt is the halt of a filter's last canary.
+type Halt struct {
+	*statepb.FilterEvent
+	// IsAcknowledged says that somebody has asked for a rollback since, and was told that the canary had ended.
+	IsAcknowledged bool
+}
+
+// LastHalt returns the halt of a filter's canary, or nil if there was none or another version has run since.
+func LastHalt(r raftstore.Reader, name string) (*Halt, error) {
+	events, err := Events(r, name)
+	if err != nil {
+		return nil, err
+	}
+	isAcknowledged := false
+	for _, event := range slices.Backward(events) {
+		switch event.GetWhat() {
+		case statepb.Happened_HAPPENED_PUSHED:
+		case statepb.Happened_HAPPENED_CANARY_ENDED:
+			isAcknowledged = true
+		case statepb.Happened_HAPPENED_CANARY_HALTED:
+			return &Halt{FilterEvent: event, IsAcknowledged: isAcknowledged}, nil
+		default:
+			return nil, nil
+		}
+	}
+	return nil, nil
+}
+
+// acknowledgeHalt takes a rollback for the end of a canary that was halted, once. A halt comes sooner than a person
+// reacts, and their rollback would otherwise take the good version out of force.
+func (m *filterChange) acknowledgeHalt() (done bool, err error) {
+	version, err := ClusterVersion(m.batch)
+	if err != nil || version < haltedVersion {
+		return false, err
+	}
+	halt, err := LastHalt(m.batch, m.GetName())
+	if err != nil || halt == nil || halt.IsAcknowledged {
+		return false, err
+	}
+	return true, m.note(&statepb.FilterEvent{
+		What: statepb.Happened_HAPPENED_CANARY_ENDED, Version: halt.GetVersion(), Previous: m.GetCurrent(),
+	})
 }

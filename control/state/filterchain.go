@@ -168,6 +168,9 @@ func modulesOf(chain *feedpb.Chain) (hashes [][]byte) {
 	return hashes
 }
 
+// RunningChain returns the filters as edges get them.
+func RunningChain(r raftstore.Reader) (*feedpb.Chain, error) { return feedChain(r) }
+
 // feedChain returns the chain as edges run it: the versions in force of the filters that have one,
 // in order, and all of them by name. Filters without bindings are included: the next command may
 // bind one, and then no visit must find it missing.

@@ -40,3 +40,12 @@ func (m *filterChange) rememberSecrets(version *statepb.FilterVersion) {
 	}
 	slices.Sort(m.Secrets)
 }
+
+// stagedVersion returns the cluster version that a pushed filter requires: older nodes cannot read every manifest.
+func stagedVersion(op *statepb.Operation) uint32 {
+	var whole abi.Manifest
+	if json.Unmarshal(op.GetStageFilter().GetManifest(), &whole) == nil && len(whole.Novelties()) > 0 {
+		return answersVersion
+	}
+	return 0
+}

@@ -21,6 +21,7 @@ var filterOperations = operationTable{
 		touches:      func(op *statepb.Operation) entity { return filterEntity(op.GetStageFilter().GetName()) },
 		summary:      filterSummary,
 		changesChain: true,
+		versionOf:    stagedVersion,
 	},
 	"promote_filter": {
 		apply:        call((*statepb.Operation).GetPromoteFilter, (*applier).promoteFilter),
@@ -58,6 +59,19 @@ var filterOperations = operationTable{
 		touches:      chainEntity,
 		summary:      chainSummary,
 		changesChain: true,
+	},
+	"put_guard": {
+		apply:   call((*statepb.Operation).GetPutGuard, (*applier).putGuard),
+		touches: func(*statepb.Operation) entity { return named("guard") },
+		summary: guardSummary,
+		version: GuardVersion,
+	},
+	"note_risk": {
+		apply:   call((*statepb.Operation).GetNoteRisk, (*applier).noteRisk),
+		touches: func(op *statepb.Operation) entity { return named(op.GetNoteRisk().GetSubject()) },
+		summary: func(op *statepb.Operation, _ change) string { return op.GetNoteRisk().GetText() },
+		domains: noDomain,
+		version: GuardVersion,
 	},
 	"put_blocklist": {
 		apply:   callOn((*statepb.Operation).GetPutBlocklist, (*statepb.PutBlocklist).GetList, (*applier).putBlocklist),

@@ -44,7 +44,10 @@ func EventTypes() []string {
 
 // DefaultEventTypes returns the types that a webhook gets if it names none.
 func DefaultEventTypes() []string {
-	return []string{EventCreated, EventUpdated, EventBanned, EventExpired, EventDeleted, EventRestored, EventQuota, EventDead, EventFirstClick, EventUnreachable, EventDue, EventWeek, EventReport, EventOffCourse, EventSilent}
+	return []string{
+		EventCreated, EventUpdated, EventBanned, EventExpired, EventDeleted, EventRestored, EventQuota, EventDead,
+		EventFirstClick, EventUnreachable, EventDue, EventWeek, EventReport, EventOffCourse, EventSilent, EventRisk,
+	}
 }
 
 // event is something that happened to a link in the command at hand.

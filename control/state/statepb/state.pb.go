@@ -405,7 +405,7 @@ func (x OrderImport_Status) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OrderImport_Status.Descriptor instead.
 func (OrderImport_Status) EnumDescriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{67, 0}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{69, 0}
 }
 
 type ChangeCustomers_Change int32
@@ -454,7 +454,7 @@ func (x ChangeCustomers_Change) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ChangeCustomers_Change.Descriptor instead.
 func (ChangeCustomers_Change) EnumDescriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{70, 0}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{72, 0}
 }
 
 // Command is one Raft entry: operations that are applied together, in order,
@@ -798,6 +798,8 @@ type Operation struct {
 	//	*Operation_SettleCommissions
 	//	*Operation_PostToGroup
 	//	*Operation_Adopt
+	//	*Operation_PutGuard
+	//	*Operation_NoteRisk
 	Operation     isOperation_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1812,6 +1814,24 @@ func (x *Operation) GetAdopt() *Adopt {
 	return nil
 }
 
+func (x *Operation) GetPutGuard() *PutGuard {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_PutGuard); ok {
+			return x.PutGuard
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetNoteRisk() *NoteRisk {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_NoteRisk); ok {
+			return x.NoteRisk
+		}
+	}
+	return nil
+}
+
 type isOperation_Operation interface {
 	isOperation_Operation()
 }
@@ -2248,6 +2268,14 @@ type Operation_Adopt struct {
 	Adopt *Adopt `protobuf:"bytes,1100,opt,name=adopt,proto3,oneof"`
 }
 
+type Operation_PutGuard struct {
+	PutGuard *PutGuard `protobuf:"bytes,1210,opt,name=put_guard,json=putGuard,proto3,oneof"`
+}
+
+type Operation_NoteRisk struct {
+	NoteRisk *NoteRisk `protobuf:"bytes,1211,opt,name=note_risk,json=noteRisk,proto3,oneof"`
+}
+
 func (*Operation_CreateLink) isOperation_Operation() {}
 
 func (*Operation_UpdateLink) isOperation_Operation() {}
@@ -2463,6 +2491,10 @@ func (*Operation_SettleCommissions) isOperation_Operation() {}
 func (*Operation_PostToGroup) isOperation_Operation() {}
 
 func (*Operation_Adopt) isOperation_Operation() {}
+
+func (*Operation_PutGuard) isOperation_Operation() {}
+
+func (*Operation_NoteRisk) isOperation_Operation() {}
 
 // KnownEdge is an edge that has connected and was not stopped in order since.
 type KnownEdge struct {
@@ -4421,6 +4453,120 @@ func (x *PurgeTrash) GetAfter() uint64 {
 	return 0
 }
 
+// PutGuard says what happens to a change that would refuse or divert many visitors.
+type PutGuard struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Strict        bool                   `protobuf:"varint,1,opt,name=strict,proto3" json:"strict,omitempty"` // it must be confirmed, whoever makes it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutGuard) Reset() {
+	*x = PutGuard{}
+	mi := &file_state_statepb_state_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutGuard) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutGuard) ProtoMessage() {}
+
+func (x *PutGuard) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutGuard.ProtoReflect.Descriptor instead.
+func (*PutGuard) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *PutGuard) GetStrict() bool {
+	if x != nil {
+		return x.Strict
+	}
+	return false
+}
+
+// NoteRisk raises the event that such a change was made without a confirmation.
+type NoteRisk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Subject       string                 `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"` // what was changed, such as "list badnets"
+	Domain        string                 `protobuf:"bytes,2,opt,name=domain,proto3" json:"domain,omitempty"`   // if it is about one domain
+	Text          string                 `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`       // what it does, in English
+	Chinese       string                 `protobuf:"bytes,4,opt,name=chinese,proto3" json:"chinese,omitempty"` // the same in Chinese
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoteRisk) Reset() {
+	*x = NoteRisk{}
+	mi := &file_state_statepb_state_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoteRisk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoteRisk) ProtoMessage() {}
+
+func (x *NoteRisk) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoteRisk.ProtoReflect.Descriptor instead.
+func (*NoteRisk) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *NoteRisk) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *NoteRisk) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *NoteRisk) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *NoteRisk) GetChinese() string {
+	if x != nil {
+		return x.Chinese
+	}
+	return ""
+}
+
 // KeepTrash sets how long links stay in the trash.
 type KeepTrash struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4431,7 +4577,7 @@ type KeepTrash struct {
 
 func (x *KeepTrash) Reset() {
 	*x = KeepTrash{}
-	mi := &file_state_statepb_state_proto_msgTypes[34]
+	mi := &file_state_statepb_state_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4443,7 +4589,7 @@ func (x *KeepTrash) String() string {
 func (*KeepTrash) ProtoMessage() {}
 
 func (x *KeepTrash) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[34]
+	mi := &file_state_statepb_state_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4456,7 +4602,7 @@ func (x *KeepTrash) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepTrash.ProtoReflect.Descriptor instead.
 func (*KeepTrash) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{34}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *KeepTrash) GetDays() uint32 {
@@ -4476,7 +4622,7 @@ type PutDomain struct {
 
 func (x *PutDomain) Reset() {
 	*x = PutDomain{}
-	mi := &file_state_statepb_state_proto_msgTypes[35]
+	mi := &file_state_statepb_state_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4488,7 +4634,7 @@ func (x *PutDomain) String() string {
 func (*PutDomain) ProtoMessage() {}
 
 func (x *PutDomain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[35]
+	mi := &file_state_statepb_state_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4501,7 +4647,7 @@ func (x *PutDomain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutDomain.ProtoReflect.Descriptor instead.
 func (*PutDomain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{35}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *PutDomain) GetDomain() *Domain {
@@ -4529,7 +4675,7 @@ type PutPlatform struct {
 
 func (x *PutPlatform) Reset() {
 	*x = PutPlatform{}
-	mi := &file_state_statepb_state_proto_msgTypes[36]
+	mi := &file_state_statepb_state_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4541,7 +4687,7 @@ func (x *PutPlatform) String() string {
 func (*PutPlatform) ProtoMessage() {}
 
 func (x *PutPlatform) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[36]
+	mi := &file_state_statepb_state_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4554,7 +4700,7 @@ func (x *PutPlatform) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutPlatform.ProtoReflect.Descriptor instead.
 func (*PutPlatform) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{36}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *PutPlatform) GetPlatform() *feedpb.Platform {
@@ -4592,7 +4738,7 @@ type PutChunk struct {
 
 func (x *PutChunk) Reset() {
 	*x = PutChunk{}
-	mi := &file_state_statepb_state_proto_msgTypes[37]
+	mi := &file_state_statepb_state_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4604,7 +4750,7 @@ func (x *PutChunk) String() string {
 func (*PutChunk) ProtoMessage() {}
 
 func (x *PutChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[37]
+	mi := &file_state_statepb_state_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4617,7 +4763,7 @@ func (x *PutChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutChunk.ProtoReflect.Descriptor instead.
 func (*PutChunk) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{37}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *PutChunk) GetHash() []byte {
@@ -4667,7 +4813,7 @@ type StageFilter struct {
 
 func (x *StageFilter) Reset() {
 	*x = StageFilter{}
-	mi := &file_state_statepb_state_proto_msgTypes[38]
+	mi := &file_state_statepb_state_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4679,7 +4825,7 @@ func (x *StageFilter) String() string {
 func (*StageFilter) ProtoMessage() {}
 
 func (x *StageFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[38]
+	mi := &file_state_statepb_state_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4692,7 +4838,7 @@ func (x *StageFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StageFilter.ProtoReflect.Descriptor instead.
 func (*StageFilter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{38}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *StageFilter) GetName() string {
@@ -4787,7 +4933,7 @@ type PromoteFilter struct {
 
 func (x *PromoteFilter) Reset() {
 	*x = PromoteFilter{}
-	mi := &file_state_statepb_state_proto_msgTypes[39]
+	mi := &file_state_statepb_state_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4799,7 +4945,7 @@ func (x *PromoteFilter) String() string {
 func (*PromoteFilter) ProtoMessage() {}
 
 func (x *PromoteFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[39]
+	mi := &file_state_statepb_state_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4812,7 +4958,7 @@ func (x *PromoteFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteFilter.ProtoReflect.Descriptor instead.
 func (*PromoteFilter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{39}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *PromoteFilter) GetName() string {
@@ -4864,7 +5010,7 @@ type Placing struct {
 
 func (x *Placing) Reset() {
 	*x = Placing{}
-	mi := &file_state_statepb_state_proto_msgTypes[40]
+	mi := &file_state_statepb_state_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4876,7 +5022,7 @@ func (x *Placing) String() string {
 func (*Placing) ProtoMessage() {}
 
 func (x *Placing) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[40]
+	mi := &file_state_statepb_state_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,7 +5035,7 @@ func (x *Placing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Placing.ProtoReflect.Descriptor instead.
 func (*Placing) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{40}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Placing) GetParams() []byte {
@@ -4941,7 +5087,7 @@ type Trial struct {
 
 func (x *Trial) Reset() {
 	*x = Trial{}
-	mi := &file_state_statepb_state_proto_msgTypes[41]
+	mi := &file_state_statepb_state_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4953,7 +5099,7 @@ func (x *Trial) String() string {
 func (*Trial) ProtoMessage() {}
 
 func (x *Trial) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[41]
+	mi := &file_state_statepb_state_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4966,7 +5112,7 @@ func (x *Trial) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trial.ProtoReflect.Descriptor instead.
 func (*Trial) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{41}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Trial) GetShare() uint32 {
@@ -5016,7 +5162,7 @@ type HaltCanary struct {
 
 func (x *HaltCanary) Reset() {
 	*x = HaltCanary{}
-	mi := &file_state_statepb_state_proto_msgTypes[42]
+	mi := &file_state_statepb_state_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5028,7 +5174,7 @@ func (x *HaltCanary) String() string {
 func (*HaltCanary) ProtoMessage() {}
 
 func (x *HaltCanary) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[42]
+	mi := &file_state_statepb_state_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5041,7 +5187,7 @@ func (x *HaltCanary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HaltCanary.ProtoReflect.Descriptor instead.
 func (*HaltCanary) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{42}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *HaltCanary) GetName() string {
@@ -5075,7 +5221,7 @@ type PutSecret struct {
 
 func (x *PutSecret) Reset() {
 	*x = PutSecret{}
-	mi := &file_state_statepb_state_proto_msgTypes[43]
+	mi := &file_state_statepb_state_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5087,7 +5233,7 @@ func (x *PutSecret) String() string {
 func (*PutSecret) ProtoMessage() {}
 
 func (x *PutSecret) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[43]
+	mi := &file_state_statepb_state_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5100,7 +5246,7 @@ func (x *PutSecret) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutSecret.ProtoReflect.Descriptor instead.
 func (*PutSecret) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{43}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *PutSecret) GetSecret() []byte {
@@ -5120,7 +5266,7 @@ type PutAuthority struct {
 
 func (x *PutAuthority) Reset() {
 	*x = PutAuthority{}
-	mi := &file_state_statepb_state_proto_msgTypes[44]
+	mi := &file_state_statepb_state_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5132,7 +5278,7 @@ func (x *PutAuthority) String() string {
 func (*PutAuthority) ProtoMessage() {}
 
 func (x *PutAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[44]
+	mi := &file_state_statepb_state_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5145,7 +5291,7 @@ func (x *PutAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutAuthority.ProtoReflect.Descriptor instead.
 func (*PutAuthority) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{44}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PutAuthority) GetAuthority() *Authority {
@@ -5164,7 +5310,7 @@ type PutJoinToken struct {
 
 func (x *PutJoinToken) Reset() {
 	*x = PutJoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[45]
+	mi := &file_state_statepb_state_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5176,7 +5322,7 @@ func (x *PutJoinToken) String() string {
 func (*PutJoinToken) ProtoMessage() {}
 
 func (x *PutJoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[45]
+	mi := &file_state_statepb_state_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5189,7 +5335,7 @@ func (x *PutJoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutJoinToken.ProtoReflect.Descriptor instead.
 func (*PutJoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{45}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *PutJoinToken) GetToken() *JoinToken {
@@ -5212,7 +5358,7 @@ type RedeemJoinToken struct {
 
 func (x *RedeemJoinToken) Reset() {
 	*x = RedeemJoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[46]
+	mi := &file_state_statepb_state_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5224,7 +5370,7 @@ func (x *RedeemJoinToken) String() string {
 func (*RedeemJoinToken) ProtoMessage() {}
 
 func (x *RedeemJoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[46]
+	mi := &file_state_statepb_state_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5237,7 +5383,7 @@ func (x *RedeemJoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RedeemJoinToken.ProtoReflect.Descriptor instead.
 func (*RedeemJoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{46}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RedeemJoinToken) GetHash() []byte {
@@ -5270,7 +5416,7 @@ type DeleteJoinToken struct {
 
 func (x *DeleteJoinToken) Reset() {
 	*x = DeleteJoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[47]
+	mi := &file_state_statepb_state_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5282,7 +5428,7 @@ func (x *DeleteJoinToken) String() string {
 func (*DeleteJoinToken) ProtoMessage() {}
 
 func (x *DeleteJoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[47]
+	mi := &file_state_statepb_state_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5295,7 +5441,7 @@ func (x *DeleteJoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteJoinToken.ProtoReflect.Descriptor instead.
 func (*DeleteJoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{47}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *DeleteJoinToken) GetId() string {
@@ -5319,7 +5465,7 @@ type IssueCertificate struct {
 
 func (x *IssueCertificate) Reset() {
 	*x = IssueCertificate{}
-	mi := &file_state_statepb_state_proto_msgTypes[48]
+	mi := &file_state_statepb_state_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5331,7 +5477,7 @@ func (x *IssueCertificate) String() string {
 func (*IssueCertificate) ProtoMessage() {}
 
 func (x *IssueCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[48]
+	mi := &file_state_statepb_state_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5344,7 +5490,7 @@ func (x *IssueCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IssueCertificate.ProtoReflect.Descriptor instead.
 func (*IssueCertificate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{48}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *IssueCertificate) GetRole() string {
@@ -5395,7 +5541,7 @@ type RevokeIdentity struct {
 
 func (x *RevokeIdentity) Reset() {
 	*x = RevokeIdentity{}
-	mi := &file_state_statepb_state_proto_msgTypes[49]
+	mi := &file_state_statepb_state_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5407,7 +5553,7 @@ func (x *RevokeIdentity) String() string {
 func (*RevokeIdentity) ProtoMessage() {}
 
 func (x *RevokeIdentity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[49]
+	mi := &file_state_statepb_state_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5420,7 +5566,7 @@ func (x *RevokeIdentity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeIdentity.ProtoReflect.Descriptor instead.
 func (*RevokeIdentity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{49}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RevokeIdentity) GetSerial() string {
@@ -5461,7 +5607,7 @@ type PutSigner struct {
 
 func (x *PutSigner) Reset() {
 	*x = PutSigner{}
-	mi := &file_state_statepb_state_proto_msgTypes[50]
+	mi := &file_state_statepb_state_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5473,7 +5619,7 @@ func (x *PutSigner) String() string {
 func (*PutSigner) ProtoMessage() {}
 
 func (x *PutSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[50]
+	mi := &file_state_statepb_state_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5486,7 +5632,7 @@ func (x *PutSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutSigner.ProtoReflect.Descriptor instead.
 func (*PutSigner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{50}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *PutSigner) GetKey() *SigningKey {
@@ -5506,7 +5652,7 @@ type RollbackFilter struct {
 
 func (x *RollbackFilter) Reset() {
 	*x = RollbackFilter{}
-	mi := &file_state_statepb_state_proto_msgTypes[51]
+	mi := &file_state_statepb_state_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5518,7 +5664,7 @@ func (x *RollbackFilter) String() string {
 func (*RollbackFilter) ProtoMessage() {}
 
 func (x *RollbackFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[51]
+	mi := &file_state_statepb_state_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5531,7 +5677,7 @@ func (x *RollbackFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RollbackFilter.ProtoReflect.Descriptor instead.
 func (*RollbackFilter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{51}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RollbackFilter) GetName() string {
@@ -5559,7 +5705,7 @@ type DeleteFilter struct {
 
 func (x *DeleteFilter) Reset() {
 	*x = DeleteFilter{}
-	mi := &file_state_statepb_state_proto_msgTypes[52]
+	mi := &file_state_statepb_state_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5571,7 +5717,7 @@ func (x *DeleteFilter) String() string {
 func (*DeleteFilter) ProtoMessage() {}
 
 func (x *DeleteFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[52]
+	mi := &file_state_statepb_state_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5584,7 +5730,7 @@ func (x *DeleteFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteFilter.ProtoReflect.Descriptor instead.
 func (*DeleteFilter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{52}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DeleteFilter) GetName() string {
@@ -5611,7 +5757,7 @@ type PutChain struct {
 
 func (x *PutChain) Reset() {
 	*x = PutChain{}
-	mi := &file_state_statepb_state_proto_msgTypes[53]
+	mi := &file_state_statepb_state_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5623,7 +5769,7 @@ func (x *PutChain) String() string {
 func (*PutChain) ProtoMessage() {}
 
 func (x *PutChain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[53]
+	mi := &file_state_statepb_state_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5636,7 +5782,7 @@ func (x *PutChain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutChain.ProtoReflect.Descriptor instead.
 func (*PutChain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{53}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *PutChain) GetPlaces() []*Place {
@@ -5662,7 +5808,7 @@ type PutToken struct {
 
 func (x *PutToken) Reset() {
 	*x = PutToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[54]
+	mi := &file_state_statepb_state_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5674,7 +5820,7 @@ func (x *PutToken) String() string {
 func (*PutToken) ProtoMessage() {}
 
 func (x *PutToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[54]
+	mi := &file_state_statepb_state_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5687,7 +5833,7 @@ func (x *PutToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutToken.ProtoReflect.Descriptor instead.
 func (*PutToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{54}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *PutToken) GetToken() *Token {
@@ -5706,7 +5852,7 @@ type DeleteToken struct {
 
 func (x *DeleteToken) Reset() {
 	*x = DeleteToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[55]
+	mi := &file_state_statepb_state_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5718,7 +5864,7 @@ func (x *DeleteToken) String() string {
 func (*DeleteToken) ProtoMessage() {}
 
 func (x *DeleteToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[55]
+	mi := &file_state_statepb_state_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5731,7 +5877,7 @@ func (x *DeleteToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteToken.ProtoReflect.Descriptor instead.
 func (*DeleteToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{55}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *DeleteToken) GetId() string {
@@ -5752,7 +5898,7 @@ type PutTemplate struct {
 
 func (x *PutTemplate) Reset() {
 	*x = PutTemplate{}
-	mi := &file_state_statepb_state_proto_msgTypes[56]
+	mi := &file_state_statepb_state_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5764,7 +5910,7 @@ func (x *PutTemplate) String() string {
 func (*PutTemplate) ProtoMessage() {}
 
 func (x *PutTemplate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[56]
+	mi := &file_state_statepb_state_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5777,7 +5923,7 @@ func (x *PutTemplate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTemplate.ProtoReflect.Descriptor instead.
 func (*PutTemplate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{56}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PutTemplate) GetTemplate() *Template {
@@ -5804,7 +5950,7 @@ type DeleteTemplate struct {
 
 func (x *DeleteTemplate) Reset() {
 	*x = DeleteTemplate{}
-	mi := &file_state_statepb_state_proto_msgTypes[57]
+	mi := &file_state_statepb_state_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5816,7 +5962,7 @@ func (x *DeleteTemplate) String() string {
 func (*DeleteTemplate) ProtoMessage() {}
 
 func (x *DeleteTemplate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[57]
+	mi := &file_state_statepb_state_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5829,7 +5975,7 @@ func (x *DeleteTemplate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTemplate.ProtoReflect.Descriptor instead.
 func (*DeleteTemplate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{57}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *DeleteTemplate) GetName() string {
@@ -5858,7 +6004,7 @@ type PutCampaign struct {
 
 func (x *PutCampaign) Reset() {
 	*x = PutCampaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[58]
+	mi := &file_state_statepb_state_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5870,7 +6016,7 @@ func (x *PutCampaign) String() string {
 func (*PutCampaign) ProtoMessage() {}
 
 func (x *PutCampaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[58]
+	mi := &file_state_statepb_state_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5883,7 +6029,7 @@ func (x *PutCampaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutCampaign.ProtoReflect.Descriptor instead.
 func (*PutCampaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{58}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *PutCampaign) GetCampaign() *Campaign {
@@ -5917,7 +6063,7 @@ type DeleteCampaign struct {
 
 func (x *DeleteCampaign) Reset() {
 	*x = DeleteCampaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[59]
+	mi := &file_state_statepb_state_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5929,7 +6075,7 @@ func (x *DeleteCampaign) String() string {
 func (*DeleteCampaign) ProtoMessage() {}
 
 func (x *DeleteCampaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[59]
+	mi := &file_state_statepb_state_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5942,7 +6088,7 @@ func (x *DeleteCampaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCampaign.ProtoReflect.Descriptor instead.
 func (*DeleteCampaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{59}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DeleteCampaign) GetName() string {
@@ -5970,7 +6116,7 @@ type PutShare struct {
 
 func (x *PutShare) Reset() {
 	*x = PutShare{}
-	mi := &file_state_statepb_state_proto_msgTypes[60]
+	mi := &file_state_statepb_state_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5982,7 +6128,7 @@ func (x *PutShare) String() string {
 func (*PutShare) ProtoMessage() {}
 
 func (x *PutShare) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[60]
+	mi := &file_state_statepb_state_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5995,7 +6141,7 @@ func (x *PutShare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutShare.ProtoReflect.Descriptor instead.
 func (*PutShare) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{60}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *PutShare) GetShare() *SharedPage {
@@ -6022,7 +6168,7 @@ type DeleteShare struct {
 
 func (x *DeleteShare) Reset() {
 	*x = DeleteShare{}
-	mi := &file_state_statepb_state_proto_msgTypes[61]
+	mi := &file_state_statepb_state_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6034,7 +6180,7 @@ func (x *DeleteShare) String() string {
 func (*DeleteShare) ProtoMessage() {}
 
 func (x *DeleteShare) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[61]
+	mi := &file_state_statepb_state_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6047,7 +6193,7 @@ func (x *DeleteShare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteShare.ProtoReflect.Descriptor instead.
 func (*DeleteShare) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{61}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *DeleteShare) GetName() string {
@@ -6079,7 +6225,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_state_statepb_state_proto_msgTypes[62]
+	mi := &file_state_statepb_state_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6091,7 +6237,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[62]
+	mi := &file_state_statepb_state_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6104,7 +6250,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{62}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Announce) GetAbout() string {
@@ -6161,7 +6307,7 @@ type AddSales struct {
 
 func (x *AddSales) Reset() {
 	*x = AddSales{}
-	mi := &file_state_statepb_state_proto_msgTypes[63]
+	mi := &file_state_statepb_state_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6173,7 +6319,7 @@ func (x *AddSales) String() string {
 func (*AddSales) ProtoMessage() {}
 
 func (x *AddSales) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[63]
+	mi := &file_state_statepb_state_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6186,7 +6332,7 @@ func (x *AddSales) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddSales.ProtoReflect.Descriptor instead.
 func (*AddSales) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{63}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *AddSales) GetSales() []*feedpb.Sale {
@@ -6220,7 +6366,7 @@ type ImportOrders struct {
 
 func (x *ImportOrders) Reset() {
 	*x = ImportOrders{}
-	mi := &file_state_statepb_state_proto_msgTypes[64]
+	mi := &file_state_statepb_state_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6232,7 +6378,7 @@ func (x *ImportOrders) String() string {
 func (*ImportOrders) ProtoMessage() {}
 
 func (x *ImportOrders) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[64]
+	mi := &file_state_statepb_state_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6245,7 +6391,7 @@ func (x *ImportOrders) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportOrders.ProtoReflect.Descriptor instead.
 func (*ImportOrders) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{64}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ImportOrders) GetRecord() *OrderImport {
@@ -6266,7 +6412,7 @@ type UndoOrderImport struct {
 
 func (x *UndoOrderImport) Reset() {
 	*x = UndoOrderImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[65]
+	mi := &file_state_statepb_state_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6278,7 +6424,7 @@ func (x *UndoOrderImport) String() string {
 func (*UndoOrderImport) ProtoMessage() {}
 
 func (x *UndoOrderImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[65]
+	mi := &file_state_statepb_state_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6291,7 +6437,7 @@ func (x *UndoOrderImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UndoOrderImport.ProtoReflect.Descriptor instead.
 func (*UndoOrderImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{65}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *UndoOrderImport) GetId() uint64 {
@@ -6319,7 +6465,7 @@ type RevertOrders struct {
 
 func (x *RevertOrders) Reset() {
 	*x = RevertOrders{}
-	mi := &file_state_statepb_state_proto_msgTypes[66]
+	mi := &file_state_statepb_state_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6331,7 +6477,7 @@ func (x *RevertOrders) String() string {
 func (*RevertOrders) ProtoMessage() {}
 
 func (x *RevertOrders) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[66]
+	mi := &file_state_statepb_state_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6344,7 +6490,7 @@ func (x *RevertOrders) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevertOrders.ProtoReflect.Descriptor instead.
 func (*RevertOrders) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{66}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RevertOrders) GetId() uint64 {
@@ -6386,7 +6532,7 @@ type OrderImport struct {
 
 func (x *OrderImport) Reset() {
 	*x = OrderImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[67]
+	mi := &file_state_statepb_state_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6398,7 +6544,7 @@ func (x *OrderImport) String() string {
 func (*OrderImport) ProtoMessage() {}
 
 func (x *OrderImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[67]
+	mi := &file_state_statepb_state_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6411,7 +6557,7 @@ func (x *OrderImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrderImport.ProtoReflect.Descriptor instead.
 func (*OrderImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{67}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *OrderImport) GetId() uint64 {
@@ -6537,7 +6683,7 @@ type SaleBefore struct {
 
 func (x *SaleBefore) Reset() {
 	*x = SaleBefore{}
-	mi := &file_state_statepb_state_proto_msgTypes[68]
+	mi := &file_state_statepb_state_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6549,7 +6695,7 @@ func (x *SaleBefore) String() string {
 func (*SaleBefore) ProtoMessage() {}
 
 func (x *SaleBefore) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[68]
+	mi := &file_state_statepb_state_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6562,7 +6708,7 @@ func (x *SaleBefore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaleBefore.ProtoReflect.Descriptor instead.
 func (*SaleBefore) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{68}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *SaleBefore) GetSale() *feedpb.Sale {
@@ -6592,7 +6738,7 @@ type CustomerBefore struct {
 
 func (x *CustomerBefore) Reset() {
 	*x = CustomerBefore{}
-	mi := &file_state_statepb_state_proto_msgTypes[69]
+	mi := &file_state_statepb_state_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6604,7 +6750,7 @@ func (x *CustomerBefore) String() string {
 func (*CustomerBefore) ProtoMessage() {}
 
 func (x *CustomerBefore) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[69]
+	mi := &file_state_statepb_state_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6617,7 +6763,7 @@ func (x *CustomerBefore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerBefore.ProtoReflect.Descriptor instead.
 func (*CustomerBefore) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{69}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *CustomerBefore) GetExisted() bool {
@@ -6660,7 +6806,7 @@ type ChangeCustomers struct {
 
 func (x *ChangeCustomers) Reset() {
 	*x = ChangeCustomers{}
-	mi := &file_state_statepb_state_proto_msgTypes[70]
+	mi := &file_state_statepb_state_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6672,7 +6818,7 @@ func (x *ChangeCustomers) String() string {
 func (*ChangeCustomers) ProtoMessage() {}
 
 func (x *ChangeCustomers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[70]
+	mi := &file_state_statepb_state_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6685,7 +6831,7 @@ func (x *ChangeCustomers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeCustomers.ProtoReflect.Descriptor instead.
 func (*ChangeCustomers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{70}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ChangeCustomers) GetDomain() string {
@@ -6720,7 +6866,7 @@ type PutTiers struct {
 
 func (x *PutTiers) Reset() {
 	*x = PutTiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[71]
+	mi := &file_state_statepb_state_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6732,7 +6878,7 @@ func (x *PutTiers) String() string {
 func (*PutTiers) ProtoMessage() {}
 
 func (x *PutTiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[71]
+	mi := &file_state_statepb_state_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6745,7 +6891,7 @@ func (x *PutTiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTiers.ProtoReflect.Descriptor instead.
 func (*PutTiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{71}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *PutTiers) GetDomain() string {
@@ -6774,7 +6920,7 @@ type PutPartner struct {
 
 func (x *PutPartner) Reset() {
 	*x = PutPartner{}
-	mi := &file_state_statepb_state_proto_msgTypes[72]
+	mi := &file_state_statepb_state_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6786,7 +6932,7 @@ func (x *PutPartner) String() string {
 func (*PutPartner) ProtoMessage() {}
 
 func (x *PutPartner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[72]
+	mi := &file_state_statepb_state_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6799,7 +6945,7 @@ func (x *PutPartner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutPartner.ProtoReflect.Descriptor instead.
 func (*PutPartner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{72}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *PutPartner) GetPartner() *Partner {
@@ -6833,7 +6979,7 @@ type DeletePartner struct {
 
 func (x *DeletePartner) Reset() {
 	*x = DeletePartner{}
-	mi := &file_state_statepb_state_proto_msgTypes[73]
+	mi := &file_state_statepb_state_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6845,7 +6991,7 @@ func (x *DeletePartner) String() string {
 func (*DeletePartner) ProtoMessage() {}
 
 func (x *DeletePartner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[73]
+	mi := &file_state_statepb_state_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6858,7 +7004,7 @@ func (x *DeletePartner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletePartner.ProtoReflect.Descriptor instead.
 func (*DeletePartner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{73}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *DeletePartner) GetName() string {
@@ -6888,7 +7034,7 @@ type SettleCommissions struct {
 
 func (x *SettleCommissions) Reset() {
 	*x = SettleCommissions{}
-	mi := &file_state_statepb_state_proto_msgTypes[74]
+	mi := &file_state_statepb_state_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6900,7 +7046,7 @@ func (x *SettleCommissions) String() string {
 func (*SettleCommissions) ProtoMessage() {}
 
 func (x *SettleCommissions) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[74]
+	mi := &file_state_statepb_state_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6913,7 +7059,7 @@ func (x *SettleCommissions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleCommissions.ProtoReflect.Descriptor instead.
 func (*SettleCommissions) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{74}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *SettleCommissions) GetPartner() string {
@@ -6957,7 +7103,7 @@ type PutUser struct {
 
 func (x *PutUser) Reset() {
 	*x = PutUser{}
-	mi := &file_state_statepb_state_proto_msgTypes[75]
+	mi := &file_state_statepb_state_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6969,7 +7115,7 @@ func (x *PutUser) String() string {
 func (*PutUser) ProtoMessage() {}
 
 func (x *PutUser) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[75]
+	mi := &file_state_statepb_state_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6982,7 +7128,7 @@ func (x *PutUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutUser.ProtoReflect.Descriptor instead.
 func (*PutUser) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{75}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PutUser) GetUser() *User {
@@ -7026,7 +7172,7 @@ type RemoveUser struct {
 
 func (x *RemoveUser) Reset() {
 	*x = RemoveUser{}
-	mi := &file_state_statepb_state_proto_msgTypes[76]
+	mi := &file_state_statepb_state_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7038,7 +7184,7 @@ func (x *RemoveUser) String() string {
 func (*RemoveUser) ProtoMessage() {}
 
 func (x *RemoveUser) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[76]
+	mi := &file_state_statepb_state_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7051,7 +7197,7 @@ func (x *RemoveUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveUser.ProtoReflect.Descriptor instead.
 func (*RemoveUser) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{76}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RemoveUser) GetId() string {
@@ -7092,7 +7238,7 @@ type PutReport struct {
 
 func (x *PutReport) Reset() {
 	*x = PutReport{}
-	mi := &file_state_statepb_state_proto_msgTypes[77]
+	mi := &file_state_statepb_state_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7104,7 +7250,7 @@ func (x *PutReport) String() string {
 func (*PutReport) ProtoMessage() {}
 
 func (x *PutReport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[77]
+	mi := &file_state_statepb_state_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7117,7 +7263,7 @@ func (x *PutReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutReport.ProtoReflect.Descriptor instead.
 func (*PutReport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{77}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *PutReport) GetReport() *Report {
@@ -7144,7 +7290,7 @@ type DeleteReport struct {
 
 func (x *DeleteReport) Reset() {
 	*x = DeleteReport{}
-	mi := &file_state_statepb_state_proto_msgTypes[78]
+	mi := &file_state_statepb_state_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7156,7 +7302,7 @@ func (x *DeleteReport) String() string {
 func (*DeleteReport) ProtoMessage() {}
 
 func (x *DeleteReport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[78]
+	mi := &file_state_statepb_state_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7169,7 +7315,7 @@ func (x *DeleteReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteReport.ProtoReflect.Descriptor instead.
 func (*DeleteReport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{78}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *DeleteReport) GetName() string {
@@ -7196,7 +7342,7 @@ type PutSpace struct {
 
 func (x *PutSpace) Reset() {
 	*x = PutSpace{}
-	mi := &file_state_statepb_state_proto_msgTypes[79]
+	mi := &file_state_statepb_state_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7208,7 +7354,7 @@ func (x *PutSpace) String() string {
 func (*PutSpace) ProtoMessage() {}
 
 func (x *PutSpace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[79]
+	mi := &file_state_statepb_state_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7221,7 +7367,7 @@ func (x *PutSpace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutSpace.ProtoReflect.Descriptor instead.
 func (*PutSpace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{79}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PutSpace) GetSpace() *Space {
@@ -7248,7 +7394,7 @@ type DeleteSpace struct {
 
 func (x *DeleteSpace) Reset() {
 	*x = DeleteSpace{}
-	mi := &file_state_statepb_state_proto_msgTypes[80]
+	mi := &file_state_statepb_state_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7260,7 +7406,7 @@ func (x *DeleteSpace) String() string {
 func (*DeleteSpace) ProtoMessage() {}
 
 func (x *DeleteSpace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[80]
+	mi := &file_state_statepb_state_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7273,7 +7419,7 @@ func (x *DeleteSpace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteSpace.ProtoReflect.Descriptor instead.
 func (*DeleteSpace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{80}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *DeleteSpace) GetName() string {
@@ -7299,7 +7445,7 @@ type PutInvitation struct {
 
 func (x *PutInvitation) Reset() {
 	*x = PutInvitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[81]
+	mi := &file_state_statepb_state_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7311,7 +7457,7 @@ func (x *PutInvitation) String() string {
 func (*PutInvitation) ProtoMessage() {}
 
 func (x *PutInvitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[81]
+	mi := &file_state_statepb_state_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7324,7 +7470,7 @@ func (x *PutInvitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutInvitation.ProtoReflect.Descriptor instead.
 func (*PutInvitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{81}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *PutInvitation) GetInvitation() *Invitation {
@@ -7343,7 +7489,7 @@ type DeleteInvitation struct {
 
 func (x *DeleteInvitation) Reset() {
 	*x = DeleteInvitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[82]
+	mi := &file_state_statepb_state_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7355,7 +7501,7 @@ func (x *DeleteInvitation) String() string {
 func (*DeleteInvitation) ProtoMessage() {}
 
 func (x *DeleteInvitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[82]
+	mi := &file_state_statepb_state_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7368,7 +7514,7 @@ func (x *DeleteInvitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteInvitation.ProtoReflect.Descriptor instead.
 func (*DeleteInvitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{82}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *DeleteInvitation) GetId() string {
@@ -7388,7 +7534,7 @@ type PutSession struct {
 
 func (x *PutSession) Reset() {
 	*x = PutSession{}
-	mi := &file_state_statepb_state_proto_msgTypes[83]
+	mi := &file_state_statepb_state_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7400,7 +7546,7 @@ func (x *PutSession) String() string {
 func (*PutSession) ProtoMessage() {}
 
 func (x *PutSession) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[83]
+	mi := &file_state_statepb_state_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7413,7 +7559,7 @@ func (x *PutSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutSession.ProtoReflect.Descriptor instead.
 func (*PutSession) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{83}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *PutSession) GetSession() *Token {
@@ -7432,7 +7578,7 @@ type EndSessions struct {
 
 func (x *EndSessions) Reset() {
 	*x = EndSessions{}
-	mi := &file_state_statepb_state_proto_msgTypes[84]
+	mi := &file_state_statepb_state_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7444,7 +7590,7 @@ func (x *EndSessions) String() string {
 func (*EndSessions) ProtoMessage() {}
 
 func (x *EndSessions) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[84]
+	mi := &file_state_statepb_state_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7457,7 +7603,7 @@ func (x *EndSessions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndSessions.ProtoReflect.Descriptor instead.
 func (*EndSessions) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{84}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *EndSessions) GetHashes() [][]byte {
@@ -7478,7 +7624,7 @@ type PutProvider struct {
 
 func (x *PutProvider) Reset() {
 	*x = PutProvider{}
-	mi := &file_state_statepb_state_proto_msgTypes[85]
+	mi := &file_state_statepb_state_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7490,7 +7636,7 @@ func (x *PutProvider) String() string {
 func (*PutProvider) ProtoMessage() {}
 
 func (x *PutProvider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[85]
+	mi := &file_state_statepb_state_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7503,7 +7649,7 @@ func (x *PutProvider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutProvider.ProtoReflect.Descriptor instead.
 func (*PutProvider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{85}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *PutProvider) GetProvider() *Provider {
@@ -7537,7 +7683,7 @@ type DeleteProvider struct {
 
 func (x *DeleteProvider) Reset() {
 	*x = DeleteProvider{}
-	mi := &file_state_statepb_state_proto_msgTypes[86]
+	mi := &file_state_statepb_state_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7549,7 +7695,7 @@ func (x *DeleteProvider) String() string {
 func (*DeleteProvider) ProtoMessage() {}
 
 func (x *DeleteProvider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[86]
+	mi := &file_state_statepb_state_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7562,7 +7708,7 @@ func (x *DeleteProvider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteProvider.ProtoReflect.Descriptor instead.
 func (*DeleteProvider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{86}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *DeleteProvider) GetName() string {
@@ -7588,7 +7734,7 @@ type PutApplicant struct {
 
 func (x *PutApplicant) Reset() {
 	*x = PutApplicant{}
-	mi := &file_state_statepb_state_proto_msgTypes[87]
+	mi := &file_state_statepb_state_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7600,7 +7746,7 @@ func (x *PutApplicant) String() string {
 func (*PutApplicant) ProtoMessage() {}
 
 func (x *PutApplicant) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[87]
+	mi := &file_state_statepb_state_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7613,7 +7759,7 @@ func (x *PutApplicant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutApplicant.ProtoReflect.Descriptor instead.
 func (*PutApplicant) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{87}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *PutApplicant) GetApplicant() *Applicant {
@@ -7633,7 +7779,7 @@ type DeleteApplicant struct {
 
 func (x *DeleteApplicant) Reset() {
 	*x = DeleteApplicant{}
-	mi := &file_state_statepb_state_proto_msgTypes[88]
+	mi := &file_state_statepb_state_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7645,7 +7791,7 @@ func (x *DeleteApplicant) String() string {
 func (*DeleteApplicant) ProtoMessage() {}
 
 func (x *DeleteApplicant) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[88]
+	mi := &file_state_statepb_state_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7658,7 +7804,7 @@ func (x *DeleteApplicant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteApplicant.ProtoReflect.Descriptor instead.
 func (*DeleteApplicant) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{88}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *DeleteApplicant) GetName() string {
@@ -7694,7 +7840,7 @@ type Applicant struct {
 
 func (x *Applicant) Reset() {
 	*x = Applicant{}
-	mi := &file_state_statepb_state_proto_msgTypes[89]
+	mi := &file_state_statepb_state_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7706,7 +7852,7 @@ func (x *Applicant) String() string {
 func (*Applicant) ProtoMessage() {}
 
 func (x *Applicant) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[89]
+	mi := &file_state_statepb_state_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7719,7 +7865,7 @@ func (x *Applicant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Applicant.ProtoReflect.Descriptor instead.
 func (*Applicant) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{89}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Applicant) GetName() string {
@@ -7803,7 +7949,7 @@ type PutMail struct {
 
 func (x *PutMail) Reset() {
 	*x = PutMail{}
-	mi := &file_state_statepb_state_proto_msgTypes[90]
+	mi := &file_state_statepb_state_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7815,7 +7961,7 @@ func (x *PutMail) String() string {
 func (*PutMail) ProtoMessage() {}
 
 func (x *PutMail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[90]
+	mi := &file_state_statepb_state_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7828,7 +7974,7 @@ func (x *PutMail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutMail.ProtoReflect.Descriptor instead.
 func (*PutMail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{90}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *PutMail) GetMail() *Mail {
@@ -7863,7 +8009,7 @@ type PutDomainFile struct {
 
 func (x *PutDomainFile) Reset() {
 	*x = PutDomainFile{}
-	mi := &file_state_statepb_state_proto_msgTypes[91]
+	mi := &file_state_statepb_state_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7875,7 +8021,7 @@ func (x *PutDomainFile) String() string {
 func (*PutDomainFile) ProtoMessage() {}
 
 func (x *PutDomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[91]
+	mi := &file_state_statepb_state_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7888,7 +8034,7 @@ func (x *PutDomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutDomainFile.ProtoReflect.Descriptor instead.
 func (*PutDomainFile) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{91}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *PutDomainFile) GetDomain() string {
@@ -7915,7 +8061,7 @@ type DeleteDomainFile struct {
 
 func (x *DeleteDomainFile) Reset() {
 	*x = DeleteDomainFile{}
-	mi := &file_state_statepb_state_proto_msgTypes[92]
+	mi := &file_state_statepb_state_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7927,7 +8073,7 @@ func (x *DeleteDomainFile) String() string {
 func (*DeleteDomainFile) ProtoMessage() {}
 
 func (x *DeleteDomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[92]
+	mi := &file_state_statepb_state_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7940,7 +8086,7 @@ func (x *DeleteDomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteDomainFile.ProtoReflect.Descriptor instead.
 func (*DeleteDomainFile) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{92}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DeleteDomainFile) GetDomain() string {
@@ -7968,7 +8114,7 @@ type RotateToken struct {
 
 func (x *RotateToken) Reset() {
 	*x = RotateToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[93]
+	mi := &file_state_statepb_state_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7980,7 +8126,7 @@ func (x *RotateToken) String() string {
 func (*RotateToken) ProtoMessage() {}
 
 func (x *RotateToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[93]
+	mi := &file_state_statepb_state_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7993,7 +8139,7 @@ func (x *RotateToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateToken.ProtoReflect.Descriptor instead.
 func (*RotateToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{93}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RotateToken) GetId() string {
@@ -8020,7 +8166,7 @@ type TouchTokens struct {
 
 func (x *TouchTokens) Reset() {
 	*x = TouchTokens{}
-	mi := &file_state_statepb_state_proto_msgTypes[94]
+	mi := &file_state_statepb_state_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8032,7 +8178,7 @@ func (x *TouchTokens) String() string {
 func (*TouchTokens) ProtoMessage() {}
 
 func (x *TouchTokens) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[94]
+	mi := &file_state_statepb_state_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8045,7 +8191,7 @@ func (x *TouchTokens) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TouchTokens.ProtoReflect.Descriptor instead.
 func (*TouchTokens) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{94}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *TouchTokens) GetUses() []*TokenUse {
@@ -8065,7 +8211,7 @@ type TokenUse struct {
 
 func (x *TokenUse) Reset() {
 	*x = TokenUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[95]
+	mi := &file_state_statepb_state_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8077,7 +8223,7 @@ func (x *TokenUse) String() string {
 func (*TokenUse) ProtoMessage() {}
 
 func (x *TokenUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[95]
+	mi := &file_state_statepb_state_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8090,7 +8236,7 @@ func (x *TokenUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenUse.ProtoReflect.Descriptor instead.
 func (*TokenUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{95}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *TokenUse) GetHash() []byte {
@@ -8120,7 +8266,7 @@ type NoteRefused struct {
 
 func (x *NoteRefused) Reset() {
 	*x = NoteRefused{}
-	mi := &file_state_statepb_state_proto_msgTypes[96]
+	mi := &file_state_statepb_state_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8132,7 +8278,7 @@ func (x *NoteRefused) String() string {
 func (*NoteRefused) ProtoMessage() {}
 
 func (x *NoteRefused) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[96]
+	mi := &file_state_statepb_state_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8145,7 +8291,7 @@ func (x *NoteRefused) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteRefused.ProtoReflect.Descriptor instead.
 func (*NoteRefused) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{96}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *NoteRefused) GetRefused() []*AuditEntity {
@@ -8180,7 +8326,7 @@ type KeepAudit struct {
 
 func (x *KeepAudit) Reset() {
 	*x = KeepAudit{}
-	mi := &file_state_statepb_state_proto_msgTypes[97]
+	mi := &file_state_statepb_state_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8192,7 +8338,7 @@ func (x *KeepAudit) String() string {
 func (*KeepAudit) ProtoMessage() {}
 
 func (x *KeepAudit) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[97]
+	mi := &file_state_statepb_state_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8205,7 +8351,7 @@ func (x *KeepAudit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepAudit.ProtoReflect.Descriptor instead.
 func (*KeepAudit) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{97}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *KeepAudit) GetRecords() uint64 {
@@ -8238,7 +8384,7 @@ type BeginImport struct {
 
 func (x *BeginImport) Reset() {
 	*x = BeginImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[98]
+	mi := &file_state_statepb_state_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8250,7 +8396,7 @@ func (x *BeginImport) String() string {
 func (*BeginImport) ProtoMessage() {}
 
 func (x *BeginImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[98]
+	mi := &file_state_statepb_state_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8263,7 +8409,7 @@ func (x *BeginImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginImport.ProtoReflect.Descriptor instead.
 func (*BeginImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{98}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *BeginImport) GetId() string {
@@ -8336,7 +8482,7 @@ type ImportLinks struct {
 
 func (x *ImportLinks) Reset() {
 	*x = ImportLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[99]
+	mi := &file_state_statepb_state_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8348,7 +8494,7 @@ func (x *ImportLinks) String() string {
 func (*ImportLinks) ProtoMessage() {}
 
 func (x *ImportLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[99]
+	mi := &file_state_statepb_state_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8361,7 +8507,7 @@ func (x *ImportLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportLinks.ProtoReflect.Descriptor instead.
 func (*ImportLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{99}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ImportLinks) GetId() string {
@@ -8435,7 +8581,7 @@ type ImportedLink struct {
 
 func (x *ImportedLink) Reset() {
 	*x = ImportedLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[100]
+	mi := &file_state_statepb_state_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8447,7 +8593,7 @@ func (x *ImportedLink) String() string {
 func (*ImportedLink) ProtoMessage() {}
 
 func (x *ImportedLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[100]
+	mi := &file_state_statepb_state_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8460,7 +8606,7 @@ func (x *ImportedLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedLink.ProtoReflect.Descriptor instead.
 func (*ImportedLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{100}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ImportedLink) GetRow() uint64 {
@@ -8498,7 +8644,7 @@ type RowNote struct {
 
 func (x *RowNote) Reset() {
 	*x = RowNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[101]
+	mi := &file_state_statepb_state_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8510,7 +8656,7 @@ func (x *RowNote) String() string {
 func (*RowNote) ProtoMessage() {}
 
 func (x *RowNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[101]
+	mi := &file_state_statepb_state_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8523,7 +8669,7 @@ func (x *RowNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowNote.ProtoReflect.Descriptor instead.
 func (*RowNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{101}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *RowNote) GetRow() uint64 {
@@ -8573,7 +8719,7 @@ type EndImport struct {
 
 func (x *EndImport) Reset() {
 	*x = EndImport{}
-	mi := &file_state_statepb_state_proto_msgTypes[102]
+	mi := &file_state_statepb_state_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8585,7 +8731,7 @@ func (x *EndImport) String() string {
 func (*EndImport) ProtoMessage() {}
 
 func (x *EndImport) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[102]
+	mi := &file_state_statepb_state_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8598,7 +8744,7 @@ func (x *EndImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndImport.ProtoReflect.Descriptor instead.
 func (*EndImport) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{102}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *EndImport) GetId() string {
@@ -8635,7 +8781,7 @@ type ChangeOwnership struct {
 
 func (x *ChangeOwnership) Reset() {
 	*x = ChangeOwnership{}
-	mi := &file_state_statepb_state_proto_msgTypes[103]
+	mi := &file_state_statepb_state_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8647,7 +8793,7 @@ func (x *ChangeOwnership) String() string {
 func (*ChangeOwnership) ProtoMessage() {}
 
 func (x *ChangeOwnership) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[103]
+	mi := &file_state_statepb_state_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8660,7 +8806,7 @@ func (x *ChangeOwnership) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeOwnership.ProtoReflect.Descriptor instead.
 func (*ChangeOwnership) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{103}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ChangeOwnership) GetOwner() string {
@@ -8694,7 +8840,7 @@ type NoteHealth struct {
 
 func (x *NoteHealth) Reset() {
 	*x = NoteHealth{}
-	mi := &file_state_statepb_state_proto_msgTypes[104]
+	mi := &file_state_statepb_state_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8706,7 +8852,7 @@ func (x *NoteHealth) String() string {
 func (*NoteHealth) ProtoMessage() {}
 
 func (x *NoteHealth) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[104]
+	mi := &file_state_statepb_state_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8719,7 +8865,7 @@ func (x *NoteHealth) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteHealth.ProtoReflect.Descriptor instead.
 func (*NoteHealth) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{104}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *NoteHealth) GetCheckups() []*Checkup {
@@ -8741,7 +8887,7 @@ type Checkup struct {
 
 func (x *Checkup) Reset() {
 	*x = Checkup{}
-	mi := &file_state_statepb_state_proto_msgTypes[105]
+	mi := &file_state_statepb_state_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8753,7 +8899,7 @@ func (x *Checkup) String() string {
 func (*Checkup) ProtoMessage() {}
 
 func (x *Checkup) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[105]
+	mi := &file_state_statepb_state_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8766,7 +8912,7 @@ func (x *Checkup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkup.ProtoReflect.Descriptor instead.
 func (*Checkup) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{105}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Checkup) GetKey() []byte {
@@ -8802,7 +8948,7 @@ type Health struct {
 
 func (x *Health) Reset() {
 	*x = Health{}
-	mi := &file_state_statepb_state_proto_msgTypes[106]
+	mi := &file_state_statepb_state_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8814,7 +8960,7 @@ func (x *Health) String() string {
 func (*Health) ProtoMessage() {}
 
 func (x *Health) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[106]
+	mi := &file_state_statepb_state_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8827,7 +8973,7 @@ func (x *Health) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Health.ProtoReflect.Descriptor instead.
 func (*Health) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{106}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Health) GetFailures() uint32 {
@@ -8863,7 +9009,7 @@ type LeaseVisits struct {
 
 func (x *LeaseVisits) Reset() {
 	*x = LeaseVisits{}
-	mi := &file_state_statepb_state_proto_msgTypes[107]
+	mi := &file_state_statepb_state_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8875,7 +9021,7 @@ func (x *LeaseVisits) String() string {
 func (*LeaseVisits) ProtoMessage() {}
 
 func (x *LeaseVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[107]
+	mi := &file_state_statepb_state_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8888,7 +9034,7 @@ func (x *LeaseVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseVisits.ProtoReflect.Descriptor instead.
 func (*LeaseVisits) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{107}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *LeaseVisits) GetEdge() string {
@@ -8923,7 +9069,7 @@ type ReturnVisits struct {
 
 func (x *ReturnVisits) Reset() {
 	*x = ReturnVisits{}
-	mi := &file_state_statepb_state_proto_msgTypes[108]
+	mi := &file_state_statepb_state_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8935,7 +9081,7 @@ func (x *ReturnVisits) String() string {
 func (*ReturnVisits) ProtoMessage() {}
 
 func (x *ReturnVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[108]
+	mi := &file_state_statepb_state_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8948,7 +9094,7 @@ func (x *ReturnVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnVisits.ProtoReflect.Descriptor instead.
 func (*ReturnVisits) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{108}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ReturnVisits) GetEdge() string {
@@ -8982,7 +9128,7 @@ type VisitCounter struct {
 
 func (x *VisitCounter) Reset() {
 	*x = VisitCounter{}
-	mi := &file_state_statepb_state_proto_msgTypes[109]
+	mi := &file_state_statepb_state_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8994,7 +9140,7 @@ func (x *VisitCounter) String() string {
 func (*VisitCounter) ProtoMessage() {}
 
 func (x *VisitCounter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[109]
+	mi := &file_state_statepb_state_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9007,7 +9153,7 @@ func (x *VisitCounter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitCounter.ProtoReflect.Descriptor instead.
 func (*VisitCounter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{109}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *VisitCounter) GetLink() uint64 {
@@ -9070,7 +9216,7 @@ type VisitEpoch struct {
 
 func (x *VisitEpoch) Reset() {
 	*x = VisitEpoch{}
-	mi := &file_state_statepb_state_proto_msgTypes[110]
+	mi := &file_state_statepb_state_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9082,7 +9228,7 @@ func (x *VisitEpoch) String() string {
 func (*VisitEpoch) ProtoMessage() {}
 
 func (x *VisitEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[110]
+	mi := &file_state_statepb_state_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9095,7 +9241,7 @@ func (x *VisitEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitEpoch.ProtoReflect.Descriptor instead.
 func (*VisitEpoch) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{110}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *VisitEpoch) GetEpoch() uint32 {
@@ -9123,7 +9269,7 @@ type VisitRange struct {
 
 func (x *VisitRange) Reset() {
 	*x = VisitRange{}
-	mi := &file_state_statepb_state_proto_msgTypes[111]
+	mi := &file_state_statepb_state_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9135,7 +9281,7 @@ func (x *VisitRange) String() string {
 func (*VisitRange) ProtoMessage() {}
 
 func (x *VisitRange) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[111]
+	mi := &file_state_statepb_state_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9148,7 +9294,7 @@ func (x *VisitRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitRange.ProtoReflect.Descriptor instead.
 func (*VisitRange) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{111}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *VisitRange) GetFrom() uint64 {
@@ -9180,7 +9326,7 @@ type VisitLease struct {
 
 func (x *VisitLease) Reset() {
 	*x = VisitLease{}
-	mi := &file_state_statepb_state_proto_msgTypes[112]
+	mi := &file_state_statepb_state_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9192,7 +9338,7 @@ func (x *VisitLease) String() string {
 func (*VisitLease) ProtoMessage() {}
 
 func (x *VisitLease) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[112]
+	mi := &file_state_statepb_state_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9205,7 +9351,7 @@ func (x *VisitLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitLease.ProtoReflect.Descriptor instead.
 func (*VisitLease) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{112}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *VisitLease) GetId() uint64 {
@@ -9268,7 +9414,7 @@ type LinkVersion struct {
 
 func (x *LinkVersion) Reset() {
 	*x = LinkVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[113]
+	mi := &file_state_statepb_state_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9280,7 +9426,7 @@ func (x *LinkVersion) String() string {
 func (*LinkVersion) ProtoMessage() {}
 
 func (x *LinkVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[113]
+	mi := &file_state_statepb_state_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9293,7 +9439,7 @@ func (x *LinkVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkVersion.ProtoReflect.Descriptor instead.
 func (*LinkVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{113}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *LinkVersion) GetLink() *Link {
@@ -9321,7 +9467,7 @@ type PutMember struct {
 
 func (x *PutMember) Reset() {
 	*x = PutMember{}
-	mi := &file_state_statepb_state_proto_msgTypes[114]
+	mi := &file_state_statepb_state_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9333,7 +9479,7 @@ func (x *PutMember) String() string {
 func (*PutMember) ProtoMessage() {}
 
 func (x *PutMember) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[114]
+	mi := &file_state_statepb_state_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9346,7 +9492,7 @@ func (x *PutMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutMember.ProtoReflect.Descriptor instead.
 func (*PutMember) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{114}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *PutMember) GetMember() *Member {
@@ -9366,7 +9512,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_state_statepb_state_proto_msgTypes[115]
+	mi := &file_state_statepb_state_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9378,7 +9524,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[115]
+	mi := &file_state_statepb_state_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9391,7 +9537,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{115}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *RemoveMember) GetId() string {
@@ -9412,7 +9558,7 @@ type PutCluster struct {
 
 func (x *PutCluster) Reset() {
 	*x = PutCluster{}
-	mi := &file_state_statepb_state_proto_msgTypes[116]
+	mi := &file_state_statepb_state_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9424,7 +9570,7 @@ func (x *PutCluster) String() string {
 func (*PutCluster) ProtoMessage() {}
 
 func (x *PutCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[116]
+	mi := &file_state_statepb_state_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9437,7 +9583,7 @@ func (x *PutCluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutCluster.ProtoReflect.Descriptor instead.
 func (*PutCluster) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{116}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *PutCluster) GetCluster() *Cluster {
@@ -9465,7 +9611,7 @@ type RaiseClusterVersion struct {
 
 func (x *RaiseClusterVersion) Reset() {
 	*x = RaiseClusterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[117]
+	mi := &file_state_statepb_state_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9477,7 +9623,7 @@ func (x *RaiseClusterVersion) String() string {
 func (*RaiseClusterVersion) ProtoMessage() {}
 
 func (x *RaiseClusterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[117]
+	mi := &file_state_statepb_state_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9490,7 +9636,7 @@ func (x *RaiseClusterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseClusterVersion.ProtoReflect.Descriptor instead.
 func (*RaiseClusterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{117}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *RaiseClusterVersion) GetVersion() uint32 {
@@ -9510,7 +9656,7 @@ type ConfirmTime struct {
 
 func (x *ConfirmTime) Reset() {
 	*x = ConfirmTime{}
-	mi := &file_state_statepb_state_proto_msgTypes[118]
+	mi := &file_state_statepb_state_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9522,7 +9668,7 @@ func (x *ConfirmTime) String() string {
 func (*ConfirmTime) ProtoMessage() {}
 
 func (x *ConfirmTime) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[118]
+	mi := &file_state_statepb_state_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9535,7 +9681,7 @@ func (x *ConfirmTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmTime.ProtoReflect.Descriptor instead.
 func (*ConfirmTime) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{118}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ConfirmTime) GetTime() int64 {
@@ -9562,7 +9708,7 @@ type ConfirmedTime struct {
 
 func (x *ConfirmedTime) Reset() {
 	*x = ConfirmedTime{}
-	mi := &file_state_statepb_state_proto_msgTypes[119]
+	mi := &file_state_statepb_state_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9574,7 +9720,7 @@ func (x *ConfirmedTime) String() string {
 func (*ConfirmedTime) ProtoMessage() {}
 
 func (x *ConfirmedTime) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[119]
+	mi := &file_state_statepb_state_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9587,7 +9733,7 @@ func (x *ConfirmedTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmedTime.ProtoReflect.Descriptor instead.
 func (*ConfirmedTime) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{119}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ConfirmedTime) GetTime() int64 {
@@ -9628,7 +9774,7 @@ type DeletionNotes struct {
 
 func (x *DeletionNotes) Reset() {
 	*x = DeletionNotes{}
-	mi := &file_state_statepb_state_proto_msgTypes[120]
+	mi := &file_state_statepb_state_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9640,7 +9786,7 @@ func (x *DeletionNotes) String() string {
 func (*DeletionNotes) ProtoMessage() {}
 
 func (x *DeletionNotes) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[120]
+	mi := &file_state_statepb_state_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9653,7 +9799,7 @@ func (x *DeletionNotes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionNotes.ProtoReflect.Descriptor instead.
 func (*DeletionNotes) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{120}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *DeletionNotes) GetNotes() []*DeletionNote {
@@ -9674,7 +9820,7 @@ type DeletionNote struct {
 
 func (x *DeletionNote) Reset() {
 	*x = DeletionNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[121]
+	mi := &file_state_statepb_state_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9686,7 +9832,7 @@ func (x *DeletionNote) String() string {
 func (*DeletionNote) ProtoMessage() {}
 
 func (x *DeletionNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[121]
+	mi := &file_state_statepb_state_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9699,7 +9845,7 @@ func (x *DeletionNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionNote.ProtoReflect.Descriptor instead.
 func (*DeletionNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{121}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *DeletionNote) GetDeletion() uint64 {
@@ -9729,7 +9875,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_state_statepb_state_proto_msgTypes[122]
+	mi := &file_state_statepb_state_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9741,7 +9887,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[122]
+	mi := &file_state_statepb_state_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9754,7 +9900,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{122}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Member) GetId() string {
@@ -9802,7 +9948,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_state_statepb_state_proto_msgTypes[123]
+	mi := &file_state_statepb_state_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9814,7 +9960,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[123]
+	mi := &file_state_statepb_state_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9827,7 +9973,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{123}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Cluster) GetVoters() uint32 {
@@ -9855,7 +10001,7 @@ type PutBlocklist struct {
 
 func (x *PutBlocklist) Reset() {
 	*x = PutBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[124]
+	mi := &file_state_statepb_state_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9867,7 +10013,7 @@ func (x *PutBlocklist) String() string {
 func (*PutBlocklist) ProtoMessage() {}
 
 func (x *PutBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[124]
+	mi := &file_state_statepb_state_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9880,7 +10026,7 @@ func (x *PutBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutBlocklist.ProtoReflect.Descriptor instead.
 func (*PutBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{124}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *PutBlocklist) GetList() *Blocklist {
@@ -9910,7 +10056,7 @@ type PutBlocklistPart struct {
 
 func (x *PutBlocklistPart) Reset() {
 	*x = PutBlocklistPart{}
-	mi := &file_state_statepb_state_proto_msgTypes[125]
+	mi := &file_state_statepb_state_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9922,7 +10068,7 @@ func (x *PutBlocklistPart) String() string {
 func (*PutBlocklistPart) ProtoMessage() {}
 
 func (x *PutBlocklistPart) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[125]
+	mi := &file_state_statepb_state_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9935,7 +10081,7 @@ func (x *PutBlocklistPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutBlocklistPart.ProtoReflect.Descriptor instead.
 func (*PutBlocklistPart) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{125}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *PutBlocklistPart) GetName() string {
@@ -9980,7 +10126,7 @@ type EditBlocklist struct {
 
 func (x *EditBlocklist) Reset() {
 	*x = EditBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[126]
+	mi := &file_state_statepb_state_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9992,7 +10138,7 @@ func (x *EditBlocklist) String() string {
 func (*EditBlocklist) ProtoMessage() {}
 
 func (x *EditBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[126]
+	mi := &file_state_statepb_state_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10005,7 +10151,7 @@ func (x *EditBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditBlocklist.ProtoReflect.Descriptor instead.
 func (*EditBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{126}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *EditBlocklist) GetList() *Blocklist {
@@ -10057,7 +10203,7 @@ type BlockNote struct {
 
 func (x *BlockNote) Reset() {
 	*x = BlockNote{}
-	mi := &file_state_statepb_state_proto_msgTypes[127]
+	mi := &file_state_statepb_state_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10069,7 +10215,7 @@ func (x *BlockNote) String() string {
 func (*BlockNote) ProtoMessage() {}
 
 func (x *BlockNote) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[127]
+	mi := &file_state_statepb_state_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10082,7 +10228,7 @@ func (x *BlockNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockNote.ProtoReflect.Descriptor instead.
 func (*BlockNote) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{127}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *BlockNote) GetEntry() []byte {
@@ -10133,7 +10279,7 @@ type PartEdit struct {
 
 func (x *PartEdit) Reset() {
 	*x = PartEdit{}
-	mi := &file_state_statepb_state_proto_msgTypes[128]
+	mi := &file_state_statepb_state_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10145,7 +10291,7 @@ func (x *PartEdit) String() string {
 func (*PartEdit) ProtoMessage() {}
 
 func (x *PartEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[128]
+	mi := &file_state_statepb_state_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10158,7 +10304,7 @@ func (x *PartEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartEdit.ProtoReflect.Descriptor instead.
 func (*PartEdit) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{128}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *PartEdit) GetPart() []byte {
@@ -10192,7 +10338,7 @@ type DeleteBlocklist struct {
 
 func (x *DeleteBlocklist) Reset() {
 	*x = DeleteBlocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[129]
+	mi := &file_state_statepb_state_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10204,7 +10350,7 @@ func (x *DeleteBlocklist) String() string {
 func (*DeleteBlocklist) ProtoMessage() {}
 
 func (x *DeleteBlocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[129]
+	mi := &file_state_statepb_state_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10217,7 +10363,7 @@ func (x *DeleteBlocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteBlocklist.ProtoReflect.Descriptor instead.
 func (*DeleteBlocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{129}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *DeleteBlocklist) GetName() string {
@@ -10258,7 +10404,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_state_statepb_state_proto_msgTypes[130]
+	mi := &file_state_statepb_state_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10270,7 +10416,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[130]
+	mi := &file_state_statepb_state_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10283,7 +10429,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{130}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Blocklist) GetName() string {
@@ -10399,7 +10545,7 @@ type ListChange struct {
 
 func (x *ListChange) Reset() {
 	*x = ListChange{}
-	mi := &file_state_statepb_state_proto_msgTypes[131]
+	mi := &file_state_statepb_state_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10411,7 +10557,7 @@ func (x *ListChange) String() string {
 func (*ListChange) ProtoMessage() {}
 
 func (x *ListChange) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[131]
+	mi := &file_state_statepb_state_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10424,7 +10570,7 @@ func (x *ListChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChange.ProtoReflect.Descriptor instead.
 func (*ListChange) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{131}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ListChange) GetAt() int64 {
@@ -10482,7 +10628,7 @@ type PutWebhook struct {
 
 func (x *PutWebhook) Reset() {
 	*x = PutWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[132]
+	mi := &file_state_statepb_state_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10494,7 +10640,7 @@ func (x *PutWebhook) String() string {
 func (*PutWebhook) ProtoMessage() {}
 
 func (x *PutWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[132]
+	mi := &file_state_statepb_state_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10507,7 +10653,7 @@ func (x *PutWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutWebhook.ProtoReflect.Descriptor instead.
 func (*PutWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{132}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *PutWebhook) GetWebhook() *Webhook {
@@ -10548,7 +10694,7 @@ type DeleteWebhook struct {
 
 func (x *DeleteWebhook) Reset() {
 	*x = DeleteWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[133]
+	mi := &file_state_statepb_state_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10560,7 +10706,7 @@ func (x *DeleteWebhook) String() string {
 func (*DeleteWebhook) ProtoMessage() {}
 
 func (x *DeleteWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[133]
+	mi := &file_state_statepb_state_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10573,7 +10719,7 @@ func (x *DeleteWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteWebhook.ProtoReflect.Descriptor instead.
 func (*DeleteWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{133}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *DeleteWebhook) GetName() string {
@@ -10603,7 +10749,7 @@ type NoteDelivery struct {
 
 func (x *NoteDelivery) Reset() {
 	*x = NoteDelivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[134]
+	mi := &file_state_statepb_state_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10615,7 +10761,7 @@ func (x *NoteDelivery) String() string {
 func (*NoteDelivery) ProtoMessage() {}
 
 func (x *NoteDelivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[134]
+	mi := &file_state_statepb_state_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10628,7 +10774,7 @@ func (x *NoteDelivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteDelivery.ProtoReflect.Descriptor instead.
 func (*NoteDelivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{134}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *NoteDelivery) GetName() string {
@@ -10675,7 +10821,7 @@ type NoteDeliveries struct {
 
 func (x *NoteDeliveries) Reset() {
 	*x = NoteDeliveries{}
-	mi := &file_state_statepb_state_proto_msgTypes[135]
+	mi := &file_state_statepb_state_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10687,7 +10833,7 @@ func (x *NoteDeliveries) String() string {
 func (*NoteDeliveries) ProtoMessage() {}
 
 func (x *NoteDeliveries) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[135]
+	mi := &file_state_statepb_state_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10700,7 +10846,7 @@ func (x *NoteDeliveries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteDeliveries.ProtoReflect.Descriptor instead.
 func (*NoteDeliveries) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{135}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *NoteDeliveries) GetName() string {
@@ -10763,7 +10909,7 @@ type Redeliver struct {
 
 func (x *Redeliver) Reset() {
 	*x = Redeliver{}
-	mi := &file_state_statepb_state_proto_msgTypes[136]
+	mi := &file_state_statepb_state_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10775,7 +10921,7 @@ func (x *Redeliver) String() string {
 func (*Redeliver) ProtoMessage() {}
 
 func (x *Redeliver) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[136]
+	mi := &file_state_statepb_state_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10788,7 +10934,7 @@ func (x *Redeliver) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Redeliver.ProtoReflect.Descriptor instead.
 func (*Redeliver) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{136}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Redeliver) GetName() string {
@@ -10815,7 +10961,7 @@ type TestWebhook struct {
 
 func (x *TestWebhook) Reset() {
 	*x = TestWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[137]
+	mi := &file_state_statepb_state_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10827,7 +10973,7 @@ func (x *TestWebhook) String() string {
 func (*TestWebhook) ProtoMessage() {}
 
 func (x *TestWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[137]
+	mi := &file_state_statepb_state_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10840,7 +10986,7 @@ func (x *TestWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhook.ProtoReflect.Descriptor instead.
 func (*TestWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{137}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *TestWebhook) GetName() string {
@@ -10865,7 +11011,7 @@ type RemindLive struct {
 
 func (x *RemindLive) Reset() {
 	*x = RemindLive{}
-	mi := &file_state_statepb_state_proto_msgTypes[138]
+	mi := &file_state_statepb_state_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10877,7 +11023,7 @@ func (x *RemindLive) String() string {
 func (*RemindLive) ProtoMessage() {}
 
 func (x *RemindLive) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[138]
+	mi := &file_state_statepb_state_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10890,7 +11036,7 @@ func (x *RemindLive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemindLive.ProtoReflect.Descriptor instead.
 func (*RemindLive) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{138}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *RemindLive) GetDay() int64 {
@@ -10940,7 +11086,7 @@ type PutWeekPicture struct {
 
 func (x *PutWeekPicture) Reset() {
 	*x = PutWeekPicture{}
-	mi := &file_state_statepb_state_proto_msgTypes[139]
+	mi := &file_state_statepb_state_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10952,7 +11098,7 @@ func (x *PutWeekPicture) String() string {
 func (*PutWeekPicture) ProtoMessage() {}
 
 func (x *PutWeekPicture) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[139]
+	mi := &file_state_statepb_state_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10965,7 +11111,7 @@ func (x *PutWeekPicture) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutWeekPicture.ProtoReflect.Descriptor instead.
 func (*PutWeekPicture) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{139}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *PutWeekPicture) GetDomain() string {
@@ -11004,7 +11150,7 @@ type PutGroupMembers struct {
 
 func (x *PutGroupMembers) Reset() {
 	*x = PutGroupMembers{}
-	mi := &file_state_statepb_state_proto_msgTypes[140]
+	mi := &file_state_statepb_state_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11016,7 +11162,7 @@ func (x *PutGroupMembers) String() string {
 func (*PutGroupMembers) ProtoMessage() {}
 
 func (x *PutGroupMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[140]
+	mi := &file_state_statepb_state_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11029,7 +11175,7 @@ func (x *PutGroupMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutGroupMembers.ProtoReflect.Descriptor instead.
 func (*PutGroupMembers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{140}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *PutGroupMembers) GetDomain() string {
@@ -11086,7 +11232,7 @@ type PostToGroup struct {
 
 func (x *PostToGroup) Reset() {
 	*x = PostToGroup{}
-	mi := &file_state_statepb_state_proto_msgTypes[141]
+	mi := &file_state_statepb_state_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11098,7 +11244,7 @@ func (x *PostToGroup) String() string {
 func (*PostToGroup) ProtoMessage() {}
 
 func (x *PostToGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[141]
+	mi := &file_state_statepb_state_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11111,7 +11257,7 @@ func (x *PostToGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostToGroup.ProtoReflect.Descriptor instead.
 func (*PostToGroup) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{141}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *PostToGroup) GetDomain() string {
@@ -11196,7 +11342,7 @@ type RenewLiveSecret struct {
 
 func (x *RenewLiveSecret) Reset() {
 	*x = RenewLiveSecret{}
-	mi := &file_state_statepb_state_proto_msgTypes[142]
+	mi := &file_state_statepb_state_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11208,7 +11354,7 @@ func (x *RenewLiveSecret) String() string {
 func (*RenewLiveSecret) ProtoMessage() {}
 
 func (x *RenewLiveSecret) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[142]
+	mi := &file_state_statepb_state_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11221,7 +11367,7 @@ func (x *RenewLiveSecret) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewLiveSecret.ProtoReflect.Descriptor instead.
 func (*RenewLiveSecret) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{142}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *RenewLiveSecret) GetSecret() []byte {
@@ -11247,7 +11393,7 @@ type ExpireLinks struct {
 
 func (x *ExpireLinks) Reset() {
 	*x = ExpireLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[143]
+	mi := &file_state_statepb_state_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11259,7 +11405,7 @@ func (x *ExpireLinks) String() string {
 func (*ExpireLinks) ProtoMessage() {}
 
 func (x *ExpireLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[143]
+	mi := &file_state_statepb_state_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11272,7 +11418,7 @@ func (x *ExpireLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExpireLinks.ProtoReflect.Descriptor instead.
 func (*ExpireLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{143}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{145}
 }
 
 // Webhook is an endpoint that receives events.
@@ -11300,7 +11446,7 @@ type Webhook struct {
 
 func (x *Webhook) Reset() {
 	*x = Webhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[144]
+	mi := &file_state_statepb_state_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11312,7 +11458,7 @@ func (x *Webhook) String() string {
 func (*Webhook) ProtoMessage() {}
 
 func (x *Webhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[144]
+	mi := &file_state_statepb_state_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11325,7 +11471,7 @@ func (x *Webhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Webhook.ProtoReflect.Descriptor instead.
 func (*Webhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{144}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Webhook) GetName() string {
@@ -11451,7 +11597,7 @@ type Outbox struct {
 
 func (x *Outbox) Reset() {
 	*x = Outbox{}
-	mi := &file_state_statepb_state_proto_msgTypes[145]
+	mi := &file_state_statepb_state_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11463,7 +11609,7 @@ func (x *Outbox) String() string {
 func (*Outbox) ProtoMessage() {}
 
 func (x *Outbox) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[145]
+	mi := &file_state_statepb_state_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11476,7 +11622,7 @@ func (x *Outbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outbox.ProtoReflect.Descriptor instead.
 func (*Outbox) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{145}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Outbox) GetBytes() uint64 {
@@ -11560,7 +11706,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_state_statepb_state_proto_msgTypes[146]
+	mi := &file_state_statepb_state_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11572,7 +11718,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[146]
+	mi := &file_state_statepb_state_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11585,7 +11731,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{146}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Event) GetId() string {
@@ -11661,7 +11807,7 @@ type EventSlugs struct {
 
 func (x *EventSlugs) Reset() {
 	*x = EventSlugs{}
-	mi := &file_state_statepb_state_proto_msgTypes[147]
+	mi := &file_state_statepb_state_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11673,7 +11819,7 @@ func (x *EventSlugs) String() string {
 func (*EventSlugs) ProtoMessage() {}
 
 func (x *EventSlugs) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[147]
+	mi := &file_state_statepb_state_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11686,7 +11832,7 @@ func (x *EventSlugs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlugs.ProtoReflect.Descriptor instead.
 func (*EventSlugs) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{147}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *EventSlugs) GetDomain() string {
@@ -11716,7 +11862,7 @@ type EventLog struct {
 
 func (x *EventLog) Reset() {
 	*x = EventLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[148]
+	mi := &file_state_statepb_state_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11728,7 +11874,7 @@ func (x *EventLog) String() string {
 func (*EventLog) ProtoMessage() {}
 
 func (x *EventLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[148]
+	mi := &file_state_statepb_state_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11741,7 +11887,7 @@ func (x *EventLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLog.ProtoReflect.Descriptor instead.
 func (*EventLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{148}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *EventLog) GetBytes() uint64 {
@@ -11792,7 +11938,7 @@ type EventLink struct {
 
 func (x *EventLink) Reset() {
 	*x = EventLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11804,7 +11950,7 @@ func (x *EventLink) String() string {
 func (*EventLink) ProtoMessage() {}
 
 func (x *EventLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11817,7 +11963,7 @@ func (x *EventLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLink.ProtoReflect.Descriptor instead.
 func (*EventLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *EventLink) GetDomain() string {
@@ -11917,7 +12063,7 @@ type EventPost struct {
 
 func (x *EventPost) Reset() {
 	*x = EventPost{}
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11929,7 +12075,7 @@ func (x *EventPost) String() string {
 func (*EventPost) ProtoMessage() {}
 
 func (x *EventPost) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11942,7 +12088,7 @@ func (x *EventPost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPost.ProtoReflect.Descriptor instead.
 func (*EventPost) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *EventPost) GetTitle() string {
@@ -11989,7 +12135,7 @@ type EventSlot struct {
 
 func (x *EventSlot) Reset() {
 	*x = EventSlot{}
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12001,7 +12147,7 @@ func (x *EventSlot) String() string {
 func (*EventSlot) ProtoMessage() {}
 
 func (x *EventSlot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12014,7 +12160,7 @@ func (x *EventSlot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlot.ProtoReflect.Descriptor instead.
 func (*EventSlot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *EventSlot) GetId() uint32 {
@@ -12082,7 +12228,7 @@ type Delivery struct {
 
 func (x *Delivery) Reset() {
 	*x = Delivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12094,7 +12240,7 @@ func (x *Delivery) String() string {
 func (*Delivery) ProtoMessage() {}
 
 func (x *Delivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12107,7 +12253,7 @@ func (x *Delivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivery.ProtoReflect.Descriptor instead.
 func (*Delivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Delivery) GetNumber() uint64 {
@@ -12170,7 +12316,7 @@ type Result struct {
 
 func (x *Result) Reset() {
 	*x = Result{}
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12182,7 +12328,7 @@ func (x *Result) String() string {
 func (*Result) ProtoMessage() {}
 
 func (x *Result) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12195,7 +12341,7 @@ func (x *Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Result.ProtoReflect.Descriptor instead.
 func (*Result) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Result) GetOutcomes() []*Outcome {
@@ -12237,7 +12383,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12249,7 +12395,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12262,7 +12408,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Outcome) GetRefusal() Refusal {
@@ -12413,7 +12559,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12425,7 +12571,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12438,7 +12584,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Import) GetId() string {
@@ -12591,7 +12737,7 @@ type RowSpan struct {
 
 func (x *RowSpan) Reset() {
 	*x = RowSpan{}
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12603,7 +12749,7 @@ func (x *RowSpan) String() string {
 func (*RowSpan) ProtoMessage() {}
 
 func (x *RowSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12616,7 +12762,7 @@ func (x *RowSpan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowSpan.ProtoReflect.Descriptor instead.
 func (*RowSpan) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *RowSpan) GetFirst() uint64 {
@@ -12689,7 +12835,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12701,7 +12847,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12714,7 +12860,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Link) GetId() uint64 {
@@ -13066,7 +13212,7 @@ type LinkPlace struct {
 
 func (x *LinkPlace) Reset() {
 	*x = LinkPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13078,7 +13224,7 @@ func (x *LinkPlace) String() string {
 func (*LinkPlace) ProtoMessage() {}
 
 func (x *LinkPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13091,7 +13237,7 @@ func (x *LinkPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPlace.ProtoReflect.Descriptor instead.
 func (*LinkPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *LinkPlace) GetId() uint64 {
@@ -13135,7 +13281,7 @@ type LinkReach struct {
 
 func (x *LinkReach) Reset() {
 	*x = LinkReach{}
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13147,7 +13293,7 @@ func (x *LinkReach) String() string {
 func (*LinkReach) ProtoMessage() {}
 
 func (x *LinkReach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13160,7 +13306,7 @@ func (x *LinkReach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkReach.ProtoReflect.Descriptor instead.
 func (*LinkReach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *LinkReach) GetDomain() string {
@@ -13201,7 +13347,7 @@ type Week struct {
 
 func (x *Week) Reset() {
 	*x = Week{}
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13213,7 +13359,7 @@ func (x *Week) String() string {
 func (*Week) ProtoMessage() {}
 
 func (x *Week) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13226,7 +13372,7 @@ func (x *Week) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Week.ProtoReflect.Descriptor instead.
 func (*Week) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Week) GetEntries() []*Entry {
@@ -13252,7 +13398,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13264,7 +13410,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13277,7 +13423,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Entry) GetDays() []string {
@@ -13349,7 +13495,7 @@ type Live struct {
 
 func (x *Live) Reset() {
 	*x = Live{}
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13361,7 +13507,7 @@ func (x *Live) String() string {
 func (*Live) ProtoMessage() {}
 
 func (x *Live) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13374,7 +13520,7 @@ func (x *Live) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Live.ProtoReflect.Descriptor instead.
 func (*Live) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Live) GetNotice() string {
@@ -13465,7 +13611,7 @@ type FormerTopic struct {
 
 func (x *FormerTopic) Reset() {
 	*x = FormerTopic{}
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13477,7 +13623,7 @@ func (x *FormerTopic) String() string {
 func (*FormerTopic) ProtoMessage() {}
 
 func (x *FormerTopic) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13490,7 +13636,7 @@ func (x *FormerTopic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FormerTopic.ProtoReflect.Descriptor instead.
 func (*FormerTopic) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *FormerTopic) GetName() string {
@@ -13529,7 +13675,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13541,7 +13687,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13554,7 +13700,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Slot) GetId() uint32 {
@@ -13658,7 +13804,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13670,7 +13816,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13683,7 +13829,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Quota) GetVisits() uint64 {
@@ -13720,7 +13866,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13732,7 +13878,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13745,7 +13891,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Route) GetPlatforms() []string {
@@ -13842,7 +13988,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13854,7 +14000,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13867,7 +14013,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Split) GetTargets() []*Share {
@@ -13894,7 +14040,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13906,7 +14052,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13919,7 +14065,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Share) GetUrl() string {
@@ -13949,7 +14095,7 @@ type Utm struct {
 
 func (x *Utm) Reset() {
 	*x = Utm{}
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13961,7 +14107,7 @@ func (x *Utm) String() string {
 func (*Utm) ProtoMessage() {}
 
 func (x *Utm) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13974,7 +14120,7 @@ func (x *Utm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Utm.ProtoReflect.Descriptor instead.
 func (*Utm) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Utm) GetSource() string {
@@ -14024,7 +14170,7 @@ type DeepLinks struct {
 
 func (x *DeepLinks) Reset() {
 	*x = DeepLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14036,7 +14182,7 @@ func (x *DeepLinks) String() string {
 func (*DeepLinks) ProtoMessage() {}
 
 func (x *DeepLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14049,7 +14195,7 @@ func (x *DeepLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeepLinks.ProtoReflect.Descriptor instead.
 func (*DeepLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DeepLinks) GetIos() string {
@@ -14091,7 +14237,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14103,7 +14249,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14116,7 +14262,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Card) GetTitle() string {
@@ -14167,7 +14313,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14179,7 +14325,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14192,7 +14338,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Domain) GetName() string {
@@ -14347,7 +14493,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14359,7 +14505,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14372,7 +14518,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Filter) GetName() string {
@@ -14452,7 +14598,7 @@ type Canary struct {
 
 func (x *Canary) Reset() {
 	*x = Canary{}
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14464,7 +14610,7 @@ func (x *Canary) String() string {
 func (*Canary) ProtoMessage() {}
 
 func (x *Canary) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14477,7 +14623,7 @@ func (x *Canary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Canary.ProtoReflect.Descriptor instead.
 func (*Canary) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Canary) GetVersion() uint32 {
@@ -14532,7 +14678,7 @@ type FilterEvent struct {
 
 func (x *FilterEvent) Reset() {
 	*x = FilterEvent{}
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14544,7 +14690,7 @@ func (x *FilterEvent) String() string {
 func (*FilterEvent) ProtoMessage() {}
 
 func (x *FilterEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14557,7 +14703,7 @@ func (x *FilterEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterEvent.ProtoReflect.Descriptor instead.
 func (*FilterEvent) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FilterEvent) GetNumber() uint64 {
@@ -14632,7 +14778,7 @@ type FilterVersion struct {
 
 func (x *FilterVersion) Reset() {
 	*x = FilterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14644,7 +14790,7 @@ func (x *FilterVersion) String() string {
 func (*FilterVersion) ProtoMessage() {}
 
 func (x *FilterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14657,7 +14803,7 @@ func (x *FilterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterVersion.ProtoReflect.Descriptor instead.
 func (*FilterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FilterVersion) GetNumber() uint32 {
@@ -14728,7 +14874,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14740,7 +14886,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14753,7 +14899,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Upload) GetSize() uint32 {
@@ -14786,7 +14932,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14798,7 +14944,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14811,7 +14957,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Chain) GetPlaces() []*Place {
@@ -14831,7 +14977,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14843,7 +14989,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14856,7 +15002,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Place) GetFilter() string {
@@ -14899,7 +15045,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14911,7 +15057,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14924,7 +15070,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Token) GetId() string {
@@ -15060,7 +15206,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15072,7 +15218,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15085,7 +15231,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Session) GetBy() isSession_By {
@@ -15193,7 +15339,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15205,7 +15351,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15218,7 +15364,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *User) GetId() string {
@@ -15370,7 +15516,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15382,7 +15528,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15395,7 +15541,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Role) GetRole() string {
@@ -15453,7 +15599,7 @@ type Passkey struct {
 
 func (x *Passkey) Reset() {
 	*x = Passkey{}
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15465,7 +15611,7 @@ func (x *Passkey) String() string {
 func (*Passkey) ProtoMessage() {}
 
 func (x *Passkey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15478,7 +15624,7 @@ func (x *Passkey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Passkey.ProtoReflect.Descriptor instead.
 func (*Passkey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *Passkey) GetId() []byte {
@@ -15520,7 +15666,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15532,7 +15678,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15545,7 +15691,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *Identity) GetProvider() string {
@@ -15587,7 +15733,7 @@ type Provider struct {
 
 func (x *Provider) Reset() {
 	*x = Provider{}
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15599,7 +15745,7 @@ func (x *Provider) String() string {
 func (*Provider) ProtoMessage() {}
 
 func (x *Provider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15612,7 +15758,7 @@ func (x *Provider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Provider.ProtoReflect.Descriptor instead.
 func (*Provider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Provider) GetName() string {
@@ -15731,7 +15877,7 @@ type GroupRole struct {
 
 func (x *GroupRole) Reset() {
 	*x = GroupRole{}
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15743,7 +15889,7 @@ func (x *GroupRole) String() string {
 func (*GroupRole) ProtoMessage() {}
 
 func (x *GroupRole) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15756,7 +15902,7 @@ func (x *GroupRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupRole.ProtoReflect.Descriptor instead.
 func (*GroupRole) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *GroupRole) GetGroup() string {
@@ -15792,7 +15938,7 @@ type Mail struct {
 
 func (x *Mail) Reset() {
 	*x = Mail{}
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15804,7 +15950,7 @@ func (x *Mail) String() string {
 func (*Mail) ProtoMessage() {}
 
 func (x *Mail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15817,7 +15963,7 @@ func (x *Mail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mail.ProtoReflect.Descriptor instead.
 func (*Mail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *Mail) GetName() string {
@@ -15904,7 +16050,7 @@ type Space struct {
 
 func (x *Space) Reset() {
 	*x = Space{}
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15916,7 +16062,7 @@ func (x *Space) String() string {
 func (*Space) ProtoMessage() {}
 
 func (x *Space) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15929,7 +16075,7 @@ func (x *Space) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Space.ProtoReflect.Descriptor instead.
 func (*Space) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *Space) GetName() string {
@@ -15985,7 +16131,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15997,7 +16143,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16010,7 +16156,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *Report) GetName() string {
@@ -16096,7 +16242,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16108,7 +16254,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16121,7 +16267,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *Invitation) GetHash() []byte {
@@ -16221,7 +16367,7 @@ type AuditRecord struct {
 
 func (x *AuditRecord) Reset() {
 	*x = AuditRecord{}
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16233,7 +16379,7 @@ func (x *AuditRecord) String() string {
 func (*AuditRecord) ProtoMessage() {}
 
 func (x *AuditRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16246,7 +16392,7 @@ func (x *AuditRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRecord.ProtoReflect.Descriptor instead.
 func (*AuditRecord) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *AuditRecord) GetNumber() uint64 {
@@ -16342,7 +16488,7 @@ type AuditEntity struct {
 
 func (x *AuditEntity) Reset() {
 	*x = AuditEntity{}
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16354,7 +16500,7 @@ func (x *AuditEntity) String() string {
 func (*AuditEntity) ProtoMessage() {}
 
 func (x *AuditEntity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16367,7 +16513,7 @@ func (x *AuditEntity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditEntity.ProtoReflect.Descriptor instead.
 func (*AuditEntity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *AuditEntity) GetAction() string {
@@ -16435,7 +16581,7 @@ type AuditLog struct {
 
 func (x *AuditLog) Reset() {
 	*x = AuditLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16447,7 +16593,7 @@ func (x *AuditLog) String() string {
 func (*AuditLog) ProtoMessage() {}
 
 func (x *AuditLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16460,7 +16606,7 @@ func (x *AuditLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditLog.ProtoReflect.Descriptor instead.
 func (*AuditLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *AuditLog) GetFirst() uint64 {
@@ -16524,7 +16670,7 @@ type Authority struct {
 
 func (x *Authority) Reset() {
 	*x = Authority{}
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16536,7 +16682,7 @@ func (x *Authority) String() string {
 func (*Authority) ProtoMessage() {}
 
 func (x *Authority) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16549,7 +16695,7 @@ func (x *Authority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authority.ProtoReflect.Descriptor instead.
 func (*Authority) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *Authority) GetCertificate() []byte {
@@ -16577,7 +16723,7 @@ type SigningKey struct {
 
 func (x *SigningKey) Reset() {
 	*x = SigningKey{}
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16589,7 +16735,7 @@ func (x *SigningKey) String() string {
 func (*SigningKey) ProtoMessage() {}
 
 func (x *SigningKey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16602,7 +16748,7 @@ func (x *SigningKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningKey.ProtoReflect.Descriptor instead.
 func (*SigningKey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *SigningKey) GetCertificate() []byte {
@@ -16636,7 +16782,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16648,7 +16794,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16661,7 +16807,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *JoinToken) GetHash() []byte {
@@ -16744,7 +16890,7 @@ type NodeIdentity struct {
 
 func (x *NodeIdentity) Reset() {
 	*x = NodeIdentity{}
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16756,7 +16902,7 @@ func (x *NodeIdentity) String() string {
 func (*NodeIdentity) ProtoMessage() {}
 
 func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16769,7 +16915,7 @@ func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeIdentity.ProtoReflect.Descriptor instead.
 func (*NodeIdentity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *NodeIdentity) GetRole() string {
@@ -16841,7 +16987,7 @@ type NodeCertificate struct {
 
 func (x *NodeCertificate) Reset() {
 	*x = NodeCertificate{}
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16853,7 +16999,7 @@ func (x *NodeCertificate) String() string {
 func (*NodeCertificate) ProtoMessage() {}
 
 func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16866,7 +17012,7 @@ func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeCertificate.ProtoReflect.Descriptor instead.
 func (*NodeCertificate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *NodeCertificate) GetSerial() string {
@@ -16917,7 +17063,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16929,7 +17075,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16942,7 +17088,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *Revoked) GetSerial() string {
@@ -16986,7 +17132,7 @@ type CachedResult struct {
 
 func (x *CachedResult) Reset() {
 	*x = CachedResult{}
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16998,7 +17144,7 @@ func (x *CachedResult) String() string {
 func (*CachedResult) ProtoMessage() {}
 
 func (x *CachedResult) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17011,7 +17157,7 @@ func (x *CachedResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CachedResult.ProtoReflect.Descriptor instead.
 func (*CachedResult) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *CachedResult) GetRequest() []byte {
@@ -17057,7 +17203,7 @@ type Template struct {
 
 func (x *Template) Reset() {
 	*x = Template{}
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17069,7 +17215,7 @@ func (x *Template) String() string {
 func (*Template) ProtoMessage() {}
 
 func (x *Template) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17082,7 +17228,7 @@ func (x *Template) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Template.ProtoReflect.Descriptor instead.
 func (*Template) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *Template) GetName() string {
@@ -17144,7 +17290,7 @@ type KitUse struct {
 
 func (x *KitUse) Reset() {
 	*x = KitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17156,7 +17302,7 @@ func (x *KitUse) String() string {
 func (*KitUse) ProtoMessage() {}
 
 func (x *KitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17169,7 +17315,7 @@ func (x *KitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KitUse.ProtoReflect.Descriptor instead.
 func (*KitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *KitUse) GetName() string {
@@ -17238,7 +17384,7 @@ type PutKitUse struct {
 
 func (x *PutKitUse) Reset() {
 	*x = PutKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17250,7 +17396,7 @@ func (x *PutKitUse) String() string {
 func (*PutKitUse) ProtoMessage() {}
 
 func (x *PutKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17263,7 +17409,7 @@ func (x *PutKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutKitUse.ProtoReflect.Descriptor instead.
 func (*PutKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *PutKitUse) GetUse() *KitUse {
@@ -17290,7 +17436,7 @@ type DeleteKitUse struct {
 
 func (x *DeleteKitUse) Reset() {
 	*x = DeleteKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17302,7 +17448,7 @@ func (x *DeleteKitUse) String() string {
 func (*DeleteKitUse) ProtoMessage() {}
 
 func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17315,7 +17461,7 @@ func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteKitUse.ProtoReflect.Descriptor instead.
 func (*DeleteKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *DeleteKitUse) GetName() string {
@@ -17343,7 +17489,7 @@ type LinkPage struct {
 
 func (x *LinkPage) Reset() {
 	*x = LinkPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17355,7 +17501,7 @@ func (x *LinkPage) String() string {
 func (*LinkPage) ProtoMessage() {}
 
 func (x *LinkPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17368,7 +17514,7 @@ func (x *LinkPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPage.ProtoReflect.Descriptor instead.
 func (*LinkPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *LinkPage) GetText() string {
@@ -17399,7 +17545,7 @@ type Button struct {
 
 func (x *Button) Reset() {
 	*x = Button{}
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17411,7 +17557,7 @@ func (x *Button) String() string {
 func (*Button) ProtoMessage() {}
 
 func (x *Button) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17424,7 +17570,7 @@ func (x *Button) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Button.ProtoReflect.Descriptor instead.
 func (*Button) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *Button) GetId() uint32 {
@@ -17499,7 +17645,7 @@ type Campaign struct {
 
 func (x *Campaign) Reset() {
 	*x = Campaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17511,7 +17657,7 @@ func (x *Campaign) String() string {
 func (*Campaign) ProtoMessage() {}
 
 func (x *Campaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17524,7 +17670,7 @@ func (x *Campaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Campaign.ProtoReflect.Descriptor instead.
 func (*Campaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *Campaign) GetName() string {
@@ -17671,7 +17817,7 @@ type ReportRecipients struct {
 
 func (x *ReportRecipients) Reset() {
 	*x = ReportRecipients{}
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17683,7 +17829,7 @@ func (x *ReportRecipients) String() string {
 func (*ReportRecipients) ProtoMessage() {}
 
 func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17696,7 +17842,7 @@ func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRecipients.ProtoReflect.Descriptor instead.
 func (*ReportRecipients) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ReportRecipients) GetMail() []*MailRecipient {
@@ -17723,7 +17869,7 @@ type MailRecipient struct {
 
 func (x *MailRecipient) Reset() {
 	*x = MailRecipient{}
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17735,7 +17881,7 @@ func (x *MailRecipient) String() string {
 func (*MailRecipient) ProtoMessage() {}
 
 func (x *MailRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17748,7 +17894,7 @@ func (x *MailRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailRecipient.ProtoReflect.Descriptor instead.
 func (*MailRecipient) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *MailRecipient) GetAddress() string {
@@ -17775,7 +17921,7 @@ type ChosenWebhook struct {
 
 func (x *ChosenWebhook) Reset() {
 	*x = ChosenWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17787,7 +17933,7 @@ func (x *ChosenWebhook) String() string {
 func (*ChosenWebhook) ProtoMessage() {}
 
 func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17800,7 +17946,7 @@ func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChosenWebhook.ProtoReflect.Descriptor instead.
 func (*ChosenWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *ChosenWebhook) GetName() string {
@@ -17834,7 +17980,7 @@ type SaleSum struct {
 
 func (x *SaleSum) Reset() {
 	*x = SaleSum{}
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17846,7 +17992,7 @@ func (x *SaleSum) String() string {
 func (*SaleSum) ProtoMessage() {}
 
 func (x *SaleSum) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17859,7 +18005,7 @@ func (x *SaleSum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaleSum.ProtoReflect.Descriptor instead.
 func (*SaleSum) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *SaleSum) GetCampaign() string {
@@ -17937,7 +18083,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17949,7 +18095,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17962,7 +18108,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *Customer) GetDomain() string {
@@ -18047,7 +18193,7 @@ type CustomerBook struct {
 
 func (x *CustomerBook) Reset() {
 	*x = CustomerBook{}
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18059,7 +18205,7 @@ func (x *CustomerBook) String() string {
 func (*CustomerBook) ProtoMessage() {}
 
 func (x *CustomerBook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18072,7 +18218,7 @@ func (x *CustomerBook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerBook.ProtoReflect.Descriptor instead.
 func (*CustomerBook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *CustomerBook) GetLast() uint32 {
@@ -18108,7 +18254,7 @@ type Tiers struct {
 
 func (x *Tiers) Reset() {
 	*x = Tiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18120,7 +18266,7 @@ func (x *Tiers) String() string {
 func (*Tiers) ProtoMessage() {}
 
 func (x *Tiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18133,7 +18279,7 @@ func (x *Tiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tiers.ProtoReflect.Descriptor instead.
 func (*Tiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *Tiers) GetKey() uint32 {
@@ -18179,7 +18325,7 @@ type Partner struct {
 
 func (x *Partner) Reset() {
 	*x = Partner{}
-	mi := &file_state_statepb_state_proto_msgTypes[216]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18191,7 +18337,7 @@ func (x *Partner) String() string {
 func (*Partner) ProtoMessage() {}
 
 func (x *Partner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[216]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18204,7 +18350,7 @@ func (x *Partner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Partner.ProtoReflect.Descriptor instead.
 func (*Partner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *Partner) GetName() string {
@@ -18311,7 +18457,7 @@ type PartnerTerms struct {
 
 func (x *PartnerTerms) Reset() {
 	*x = PartnerTerms{}
-	mi := &file_state_statepb_state_proto_msgTypes[217]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18323,7 +18469,7 @@ func (x *PartnerTerms) String() string {
 func (*PartnerTerms) ProtoMessage() {}
 
 func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[217]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18336,7 +18482,7 @@ func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartnerTerms.ProtoReflect.Descriptor instead.
 func (*PartnerTerms) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *PartnerTerms) GetSince() int64 {
@@ -18391,7 +18537,7 @@ type Commission struct {
 
 func (x *Commission) Reset() {
 	*x = Commission{}
-	mi := &file_state_statepb_state_proto_msgTypes[218]
+	mi := &file_state_statepb_state_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18403,7 +18549,7 @@ func (x *Commission) String() string {
 func (*Commission) ProtoMessage() {}
 
 func (x *Commission) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[218]
+	mi := &file_state_statepb_state_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18416,7 +18562,7 @@ func (x *Commission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commission.ProtoReflect.Descriptor instead.
 func (*Commission) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *Commission) GetAt() int64 {
@@ -18537,7 +18683,7 @@ type CommissionRefund struct {
 
 func (x *CommissionRefund) Reset() {
 	*x = CommissionRefund{}
-	mi := &file_state_statepb_state_proto_msgTypes[219]
+	mi := &file_state_statepb_state_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18549,7 +18695,7 @@ func (x *CommissionRefund) String() string {
 func (*CommissionRefund) ProtoMessage() {}
 
 func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[219]
+	mi := &file_state_statepb_state_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18562,7 +18708,7 @@ func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommissionRefund.ProtoReflect.Descriptor instead.
 func (*CommissionRefund) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *CommissionRefund) GetAt() int64 {
@@ -18622,7 +18768,7 @@ type SharedPage struct {
 
 func (x *SharedPage) Reset() {
 	*x = SharedPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[220]
+	mi := &file_state_statepb_state_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18634,7 +18780,7 @@ func (x *SharedPage) String() string {
 func (*SharedPage) ProtoMessage() {}
 
 func (x *SharedPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[220]
+	mi := &file_state_statepb_state_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18647,7 +18793,7 @@ func (x *SharedPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SharedPage.ProtoReflect.Descriptor instead.
 func (*SharedPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{220}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *SharedPage) GetName() string {
@@ -18795,7 +18941,7 @@ type ReachPlace struct {
 
 func (x *ReachPlace) Reset() {
 	*x = ReachPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[221]
+	mi := &file_state_statepb_state_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18807,7 +18953,7 @@ func (x *ReachPlace) String() string {
 func (*ReachPlace) ProtoMessage() {}
 
 func (x *ReachPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[221]
+	mi := &file_state_statepb_state_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18820,7 +18966,7 @@ func (x *ReachPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachPlace.ProtoReflect.Descriptor instead.
 func (*ReachPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{221}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *ReachPlace) GetDomain() string {
@@ -18854,7 +19000,7 @@ type Reach struct {
 
 func (x *Reach) Reset() {
 	*x = Reach{}
-	mi := &file_state_statepb_state_proto_msgTypes[222]
+	mi := &file_state_statepb_state_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18866,7 +19012,7 @@ func (x *Reach) String() string {
 func (*Reach) ProtoMessage() {}
 
 func (x *Reach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[222]
+	mi := &file_state_statepb_state_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18879,7 +19025,7 @@ func (x *Reach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reach.ProtoReflect.Descriptor instead.
 func (*Reach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{222}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *Reach) GetPlaces() []*ReachPlace {
@@ -18901,7 +19047,7 @@ type Author struct {
 
 func (x *Author) Reset() {
 	*x = Author{}
-	mi := &file_state_statepb_state_proto_msgTypes[223]
+	mi := &file_state_statepb_state_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18913,7 +19059,7 @@ func (x *Author) String() string {
 func (*Author) ProtoMessage() {}
 
 func (x *Author) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[223]
+	mi := &file_state_statepb_state_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18926,7 +19072,7 @@ func (x *Author) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Author.ProtoReflect.Descriptor instead.
 func (*Author) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{223}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *Author) GetId() string {
@@ -18961,7 +19107,7 @@ type Authorship struct {
 
 func (x *Authorship) Reset() {
 	*x = Authorship{}
-	mi := &file_state_statepb_state_proto_msgTypes[224]
+	mi := &file_state_statepb_state_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18973,7 +19119,7 @@ func (x *Authorship) String() string {
 func (*Authorship) ProtoMessage() {}
 
 func (x *Authorship) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[224]
+	mi := &file_state_statepb_state_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18986,7 +19132,7 @@ func (x *Authorship) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authorship.ProtoReflect.Descriptor instead.
 func (*Authorship) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{224}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *Authorship) GetMaker() *Author {
@@ -19014,7 +19160,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_state_statepb_state_proto_msgTypes[225]
+	mi := &file_state_statepb_state_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19026,7 +19172,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[225]
+	mi := &file_state_statepb_state_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19039,7 +19185,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{225}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *Adopt) GetKind() string {
@@ -19080,7 +19226,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\toperation\x18\x04 \x01(\tR\toperation\"9\n" +
 	"\vIdempotency\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
-	"\arequest\x18\x02 \x01(\fR\arequest\"\xee9\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\"\xe2:\n" +
 	"\tOperation\x12=\n" +
 	"\vcreate_link\x18\x01 \x01(\v2\x1a.suodi.state.v1.CreateLinkH\x00R\n" +
 	"createLink\x12=\n" +
@@ -19215,7 +19361,9 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x0edelete_partner\x18\x95\x04 \x01(\v2\x1d.suodi.state.v1.DeletePartnerH\x00R\rdeletePartner\x12S\n" +
 	"\x12settle_commissions\x18\x96\x04 \x01(\v2!.suodi.state.v1.SettleCommissionsH\x00R\x11settleCommissions\x12B\n" +
 	"\rpost_to_group\x18\xac\a \x01(\v2\x1b.suodi.state.v1.PostToGroupH\x00R\vpostToGroup\x12.\n" +
-	"\x05adopt\x18\xcc\b \x01(\v2\x15.suodi.state.v1.AdoptH\x00R\x05adoptB\v\n" +
+	"\x05adopt\x18\xcc\b \x01(\v2\x15.suodi.state.v1.AdoptH\x00R\x05adopt\x128\n" +
+	"\tput_guard\x18\xba\t \x01(\v2\x18.suodi.state.v1.PutGuardH\x00R\bputGuard\x128\n" +
+	"\tnote_risk\x18\xbb\t \x01(\v2\x18.suodi.state.v1.NoteRiskH\x00R\bnoteRiskB\v\n" +
 	"\toperationJ\x04\b0\x101\"T\n" +
 	"\tKnownEdge\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
@@ -19375,7 +19523,14 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x06before\x18\x01 \x01(\x03R\x06before\x12\x18\n" +
 	"\adomains\x18\x02 \x03(\tR\adomains\x12\x18\n" +
 	"\arelease\x18\x03 \x01(\bR\arelease\x12\x14\n" +
-	"\x05after\x18\x04 \x01(\x04R\x05after\"\x1f\n" +
+	"\x05after\x18\x04 \x01(\x04R\x05after\"\"\n" +
+	"\bPutGuard\x12\x16\n" +
+	"\x06strict\x18\x01 \x01(\bR\x06strict\"j\n" +
+	"\bNoteRisk\x12\x18\n" +
+	"\asubject\x18\x01 \x01(\tR\asubject\x12\x16\n" +
+	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x12\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\x12\x18\n" +
+	"\achinese\x18\x04 \x01(\tR\achinese\"\x1f\n" +
 	"\tKeepTrash\x12\x12\n" +
 	"\x04days\x18\x01 \x01(\rR\x04days\"p\n" +
 	"\tPutDomain\x12.\n" +
@@ -20761,7 +20916,7 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 }
 
 var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 226)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 228)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
@@ -20803,208 +20958,210 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*RestoreLink)(nil),          // 37: suodi.state.v1.RestoreLink
 	(*RenameLink)(nil),           // 38: suodi.state.v1.RenameLink
 	(*PurgeTrash)(nil),           // 39: suodi.state.v1.PurgeTrash
-	(*KeepTrash)(nil),            // 40: suodi.state.v1.KeepTrash
-	(*PutDomain)(nil),            // 41: suodi.state.v1.PutDomain
-	(*PutPlatform)(nil),          // 42: suodi.state.v1.PutPlatform
-	(*PutChunk)(nil),             // 43: suodi.state.v1.PutChunk
-	(*StageFilter)(nil),          // 44: suodi.state.v1.StageFilter
-	(*PromoteFilter)(nil),        // 45: suodi.state.v1.PromoteFilter
-	(*Placing)(nil),              // 46: suodi.state.v1.Placing
-	(*Trial)(nil),                // 47: suodi.state.v1.Trial
-	(*HaltCanary)(nil),           // 48: suodi.state.v1.HaltCanary
-	(*PutSecret)(nil),            // 49: suodi.state.v1.PutSecret
-	(*PutAuthority)(nil),         // 50: suodi.state.v1.PutAuthority
-	(*PutJoinToken)(nil),         // 51: suodi.state.v1.PutJoinToken
-	(*RedeemJoinToken)(nil),      // 52: suodi.state.v1.RedeemJoinToken
-	(*DeleteJoinToken)(nil),      // 53: suodi.state.v1.DeleteJoinToken
-	(*IssueCertificate)(nil),     // 54: suodi.state.v1.IssueCertificate
-	(*RevokeIdentity)(nil),       // 55: suodi.state.v1.RevokeIdentity
-	(*PutSigner)(nil),            // 56: suodi.state.v1.PutSigner
-	(*RollbackFilter)(nil),       // 57: suodi.state.v1.RollbackFilter
-	(*DeleteFilter)(nil),         // 58: suodi.state.v1.DeleteFilter
-	(*PutChain)(nil),             // 59: suodi.state.v1.PutChain
-	(*PutToken)(nil),             // 60: suodi.state.v1.PutToken
-	(*DeleteToken)(nil),          // 61: suodi.state.v1.DeleteToken
-	(*PutTemplate)(nil),          // 62: suodi.state.v1.PutTemplate
-	(*DeleteTemplate)(nil),       // 63: suodi.state.v1.DeleteTemplate
-	(*PutCampaign)(nil),          // 64: suodi.state.v1.PutCampaign
-	(*DeleteCampaign)(nil),       // 65: suodi.state.v1.DeleteCampaign
-	(*PutShare)(nil),             // 66: suodi.state.v1.PutShare
-	(*DeleteShare)(nil),          // 67: suodi.state.v1.DeleteShare
-	(*Announce)(nil),             // 68: suodi.state.v1.Announce
-	(*AddSales)(nil),             // 69: suodi.state.v1.AddSales
-	(*ImportOrders)(nil),         // 70: suodi.state.v1.ImportOrders
-	(*UndoOrderImport)(nil),      // 71: suodi.state.v1.UndoOrderImport
-	(*RevertOrders)(nil),         // 72: suodi.state.v1.RevertOrders
-	(*OrderImport)(nil),          // 73: suodi.state.v1.OrderImport
-	(*SaleBefore)(nil),           // 74: suodi.state.v1.SaleBefore
-	(*CustomerBefore)(nil),       // 75: suodi.state.v1.CustomerBefore
-	(*ChangeCustomers)(nil),      // 76: suodi.state.v1.ChangeCustomers
-	(*PutTiers)(nil),             // 77: suodi.state.v1.PutTiers
-	(*PutPartner)(nil),           // 78: suodi.state.v1.PutPartner
-	(*DeletePartner)(nil),        // 79: suodi.state.v1.DeletePartner
-	(*SettleCommissions)(nil),    // 80: suodi.state.v1.SettleCommissions
-	(*PutUser)(nil),              // 81: suodi.state.v1.PutUser
-	(*RemoveUser)(nil),           // 82: suodi.state.v1.RemoveUser
-	(*PutReport)(nil),            // 83: suodi.state.v1.PutReport
-	(*DeleteReport)(nil),         // 84: suodi.state.v1.DeleteReport
-	(*PutSpace)(nil),             // 85: suodi.state.v1.PutSpace
-	(*DeleteSpace)(nil),          // 86: suodi.state.v1.DeleteSpace
-	(*PutInvitation)(nil),        // 87: suodi.state.v1.PutInvitation
-	(*DeleteInvitation)(nil),     // 88: suodi.state.v1.DeleteInvitation
-	(*PutSession)(nil),           // 89: suodi.state.v1.PutSession
-	(*EndSessions)(nil),          // 90: suodi.state.v1.EndSessions
-	(*PutProvider)(nil),          // 91: suodi.state.v1.PutProvider
-	(*DeleteProvider)(nil),       // 92: suodi.state.v1.DeleteProvider
-	(*PutApplicant)(nil),         // 93: suodi.state.v1.PutApplicant
-	(*DeleteApplicant)(nil),      // 94: suodi.state.v1.DeleteApplicant
-	(*Applicant)(nil),            // 95: suodi.state.v1.Applicant
-	(*PutMail)(nil),              // 96: suodi.state.v1.PutMail
-	(*PutDomainFile)(nil),        // 97: suodi.state.v1.PutDomainFile
-	(*DeleteDomainFile)(nil),     // 98: suodi.state.v1.DeleteDomainFile
-	(*RotateToken)(nil),          // 99: suodi.state.v1.RotateToken
-	(*TouchTokens)(nil),          // 100: suodi.state.v1.TouchTokens
-	(*TokenUse)(nil),             // 101: suodi.state.v1.TokenUse
-	(*NoteRefused)(nil),          // 102: suodi.state.v1.NoteRefused
-	(*KeepAudit)(nil),            // 103: suodi.state.v1.KeepAudit
-	(*BeginImport)(nil),          // 104: suodi.state.v1.BeginImport
-	(*ImportLinks)(nil),          // 105: suodi.state.v1.ImportLinks
-	(*ImportedLink)(nil),         // 106: suodi.state.v1.ImportedLink
-	(*RowNote)(nil),              // 107: suodi.state.v1.RowNote
-	(*EndImport)(nil),            // 108: suodi.state.v1.EndImport
-	(*ChangeOwnership)(nil),      // 109: suodi.state.v1.ChangeOwnership
-	(*NoteHealth)(nil),           // 110: suodi.state.v1.NoteHealth
-	(*Checkup)(nil),              // 111: suodi.state.v1.Checkup
-	(*Health)(nil),               // 112: suodi.state.v1.Health
-	(*LeaseVisits)(nil),          // 113: suodi.state.v1.LeaseVisits
-	(*ReturnVisits)(nil),         // 114: suodi.state.v1.ReturnVisits
-	(*VisitCounter)(nil),         // 115: suodi.state.v1.VisitCounter
-	(*VisitEpoch)(nil),           // 116: suodi.state.v1.VisitEpoch
-	(*VisitRange)(nil),           // 117: suodi.state.v1.VisitRange
-	(*VisitLease)(nil),           // 118: suodi.state.v1.VisitLease
-	(*LinkVersion)(nil),          // 119: suodi.state.v1.LinkVersion
-	(*PutMember)(nil),            // 120: suodi.state.v1.PutMember
-	(*RemoveMember)(nil),         // 121: suodi.state.v1.RemoveMember
-	(*PutCluster)(nil),           // 122: suodi.state.v1.PutCluster
-	(*RaiseClusterVersion)(nil),  // 123: suodi.state.v1.RaiseClusterVersion
-	(*ConfirmTime)(nil),          // 124: suodi.state.v1.ConfirmTime
-	(*ConfirmedTime)(nil),        // 125: suodi.state.v1.ConfirmedTime
-	(*DeletionNotes)(nil),        // 126: suodi.state.v1.DeletionNotes
-	(*DeletionNote)(nil),         // 127: suodi.state.v1.DeletionNote
-	(*Member)(nil),               // 128: suodi.state.v1.Member
-	(*Cluster)(nil),              // 129: suodi.state.v1.Cluster
-	(*PutBlocklist)(nil),         // 130: suodi.state.v1.PutBlocklist
-	(*PutBlocklistPart)(nil),     // 131: suodi.state.v1.PutBlocklistPart
-	(*EditBlocklist)(nil),        // 132: suodi.state.v1.EditBlocklist
-	(*BlockNote)(nil),            // 133: suodi.state.v1.BlockNote
-	(*PartEdit)(nil),             // 134: suodi.state.v1.PartEdit
-	(*DeleteBlocklist)(nil),      // 135: suodi.state.v1.DeleteBlocklist
-	(*Blocklist)(nil),            // 136: suodi.state.v1.Blocklist
-	(*ListChange)(nil),           // 137: suodi.state.v1.ListChange
-	(*PutWebhook)(nil),           // 138: suodi.state.v1.PutWebhook
-	(*DeleteWebhook)(nil),        // 139: suodi.state.v1.DeleteWebhook
-	(*NoteDelivery)(nil),         // 140: suodi.state.v1.NoteDelivery
-	(*NoteDeliveries)(nil),       // 141: suodi.state.v1.NoteDeliveries
-	(*Redeliver)(nil),            // 142: suodi.state.v1.Redeliver
-	(*TestWebhook)(nil),          // 143: suodi.state.v1.TestWebhook
-	(*RemindLive)(nil),           // 144: suodi.state.v1.RemindLive
-	(*PutWeekPicture)(nil),       // 145: suodi.state.v1.PutWeekPicture
-	(*PutGroupMembers)(nil),      // 146: suodi.state.v1.PutGroupMembers
-	(*PostToGroup)(nil),          // 147: suodi.state.v1.PostToGroup
-	(*RenewLiveSecret)(nil),      // 148: suodi.state.v1.RenewLiveSecret
-	(*ExpireLinks)(nil),          // 149: suodi.state.v1.ExpireLinks
-	(*Webhook)(nil),              // 150: suodi.state.v1.Webhook
-	(*Outbox)(nil),               // 151: suodi.state.v1.Outbox
-	(*Event)(nil),                // 152: suodi.state.v1.Event
-	(*EventSlugs)(nil),           // 153: suodi.state.v1.EventSlugs
-	(*EventLog)(nil),             // 154: suodi.state.v1.EventLog
-	(*EventLink)(nil),            // 155: suodi.state.v1.EventLink
-	(*EventPost)(nil),            // 156: suodi.state.v1.EventPost
-	(*EventSlot)(nil),            // 157: suodi.state.v1.EventSlot
-	(*Delivery)(nil),             // 158: suodi.state.v1.Delivery
-	(*Result)(nil),               // 159: suodi.state.v1.Result
-	(*Outcome)(nil),              // 160: suodi.state.v1.Outcome
-	(*Import)(nil),               // 161: suodi.state.v1.Import
-	(*RowSpan)(nil),              // 162: suodi.state.v1.RowSpan
-	(*Link)(nil),                 // 163: suodi.state.v1.Link
-	(*LinkPlace)(nil),            // 164: suodi.state.v1.LinkPlace
-	(*LinkReach)(nil),            // 165: suodi.state.v1.LinkReach
-	(*Week)(nil),                 // 166: suodi.state.v1.Week
-	(*Entry)(nil),                // 167: suodi.state.v1.Entry
-	(*Live)(nil),                 // 168: suodi.state.v1.Live
-	(*FormerTopic)(nil),          // 169: suodi.state.v1.FormerTopic
-	(*Slot)(nil),                 // 170: suodi.state.v1.Slot
-	(*Quota)(nil),                // 171: suodi.state.v1.Quota
-	(*Route)(nil),                // 172: suodi.state.v1.Route
-	(*Split)(nil),                // 173: suodi.state.v1.Split
-	(*Share)(nil),                // 174: suodi.state.v1.Share
-	(*Utm)(nil),                  // 175: suodi.state.v1.Utm
-	(*DeepLinks)(nil),            // 176: suodi.state.v1.DeepLinks
-	(*Card)(nil),                 // 177: suodi.state.v1.Card
-	(*Domain)(nil),               // 178: suodi.state.v1.Domain
-	(*Filter)(nil),               // 179: suodi.state.v1.Filter
-	(*Canary)(nil),               // 180: suodi.state.v1.Canary
-	(*FilterEvent)(nil),          // 181: suodi.state.v1.FilterEvent
-	(*FilterVersion)(nil),        // 182: suodi.state.v1.FilterVersion
-	(*Upload)(nil),               // 183: suodi.state.v1.Upload
-	(*Chain)(nil),                // 184: suodi.state.v1.Chain
-	(*Place)(nil),                // 185: suodi.state.v1.Place
-	(*Token)(nil),                // 186: suodi.state.v1.Token
-	(*Session)(nil),              // 187: suodi.state.v1.Session
-	(*User)(nil),                 // 188: suodi.state.v1.User
-	(*Role)(nil),                 // 189: suodi.state.v1.Role
-	(*Passkey)(nil),              // 190: suodi.state.v1.Passkey
-	(*Identity)(nil),             // 191: suodi.state.v1.Identity
-	(*Provider)(nil),             // 192: suodi.state.v1.Provider
-	(*GroupRole)(nil),            // 193: suodi.state.v1.GroupRole
-	(*Mail)(nil),                 // 194: suodi.state.v1.Mail
-	(*Space)(nil),                // 195: suodi.state.v1.Space
-	(*Report)(nil),               // 196: suodi.state.v1.Report
-	(*Invitation)(nil),           // 197: suodi.state.v1.Invitation
-	(*AuditRecord)(nil),          // 198: suodi.state.v1.AuditRecord
-	(*AuditEntity)(nil),          // 199: suodi.state.v1.AuditEntity
-	(*AuditLog)(nil),             // 200: suodi.state.v1.AuditLog
-	(*Authority)(nil),            // 201: suodi.state.v1.Authority
-	(*SigningKey)(nil),           // 202: suodi.state.v1.SigningKey
-	(*JoinToken)(nil),            // 203: suodi.state.v1.JoinToken
-	(*NodeIdentity)(nil),         // 204: suodi.state.v1.NodeIdentity
-	(*NodeCertificate)(nil),      // 205: suodi.state.v1.NodeCertificate
-	(*Revoked)(nil),              // 206: suodi.state.v1.Revoked
-	(*CachedResult)(nil),         // 207: suodi.state.v1.CachedResult
-	(*Template)(nil),             // 208: suodi.state.v1.Template
-	(*KitUse)(nil),               // 209: suodi.state.v1.KitUse
-	(*PutKitUse)(nil),            // 210: suodi.state.v1.PutKitUse
-	(*DeleteKitUse)(nil),         // 211: suodi.state.v1.DeleteKitUse
-	(*LinkPage)(nil),             // 212: suodi.state.v1.LinkPage
-	(*Button)(nil),               // 213: suodi.state.v1.Button
-	(*Campaign)(nil),             // 214: suodi.state.v1.Campaign
-	(*ReportRecipients)(nil),     // 215: suodi.state.v1.ReportRecipients
-	(*MailRecipient)(nil),        // 216: suodi.state.v1.MailRecipient
-	(*ChosenWebhook)(nil),        // 217: suodi.state.v1.ChosenWebhook
-	(*SaleSum)(nil),              // 218: suodi.state.v1.SaleSum
-	(*Customer)(nil),             // 219: suodi.state.v1.Customer
-	(*CustomerBook)(nil),         // 220: suodi.state.v1.CustomerBook
-	(*Tiers)(nil),                // 221: suodi.state.v1.Tiers
-	(*Partner)(nil),              // 222: suodi.state.v1.Partner
-	(*PartnerTerms)(nil),         // 223: suodi.state.v1.PartnerTerms
-	(*Commission)(nil),           // 224: suodi.state.v1.Commission
-	(*CommissionRefund)(nil),     // 225: suodi.state.v1.CommissionRefund
-	(*SharedPage)(nil),           // 226: suodi.state.v1.SharedPage
-	(*ReachPlace)(nil),           // 227: suodi.state.v1.ReachPlace
-	(*Reach)(nil),                // 228: suodi.state.v1.Reach
-	(*Author)(nil),               // 229: suodi.state.v1.Author
-	(*Authorship)(nil),           // 230: suodi.state.v1.Authorship
-	(*Adopt)(nil),                // 231: suodi.state.v1.Adopt
-	(*feedpb.Revision)(nil),      // 232: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 233: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 234: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 235: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 236: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 237: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 238: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 239: suodi.feed.v1.LeaseRest
-	(*feedpb.Lease)(nil),         // 240: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 241: suodi.feed.v1.FilterBinding
+	(*PutGuard)(nil),             // 40: suodi.state.v1.PutGuard
+	(*NoteRisk)(nil),             // 41: suodi.state.v1.NoteRisk
+	(*KeepTrash)(nil),            // 42: suodi.state.v1.KeepTrash
+	(*PutDomain)(nil),            // 43: suodi.state.v1.PutDomain
+	(*PutPlatform)(nil),          // 44: suodi.state.v1.PutPlatform
+	(*PutChunk)(nil),             // 45: suodi.state.v1.PutChunk
+	(*StageFilter)(nil),          // 46: suodi.state.v1.StageFilter
+	(*PromoteFilter)(nil),        // 47: suodi.state.v1.PromoteFilter
+	(*Placing)(nil),              // 48: suodi.state.v1.Placing
+	(*Trial)(nil),                // 49: suodi.state.v1.Trial
+	(*HaltCanary)(nil),           // 50: suodi.state.v1.HaltCanary
+	(*PutSecret)(nil),            // 51: suodi.state.v1.PutSecret
+	(*PutAuthority)(nil),         // 52: suodi.state.v1.PutAuthority
+	(*PutJoinToken)(nil),         // 53: suodi.state.v1.PutJoinToken
+	(*RedeemJoinToken)(nil),      // 54: suodi.state.v1.RedeemJoinToken
+	(*DeleteJoinToken)(nil),      // 55: suodi.state.v1.DeleteJoinToken
+	(*IssueCertificate)(nil),     // 56: suodi.state.v1.IssueCertificate
+	(*RevokeIdentity)(nil),       // 57: suodi.state.v1.RevokeIdentity
+	(*PutSigner)(nil),            // 58: suodi.state.v1.PutSigner
+	(*RollbackFilter)(nil),       // 59: suodi.state.v1.RollbackFilter
+	(*DeleteFilter)(nil),         // 60: suodi.state.v1.DeleteFilter
+	(*PutChain)(nil),             // 61: suodi.state.v1.PutChain
+	(*PutToken)(nil),             // 62: suodi.state.v1.PutToken
+	(*DeleteToken)(nil),          // 63: suodi.state.v1.DeleteToken
+	(*PutTemplate)(nil),          // 64: suodi.state.v1.PutTemplate
+	(*DeleteTemplate)(nil),       // 65: suodi.state.v1.DeleteTemplate
+	(*PutCampaign)(nil),          // 66: suodi.state.v1.PutCampaign
+	(*DeleteCampaign)(nil),       // 67: suodi.state.v1.DeleteCampaign
+	(*PutShare)(nil),             // 68: suodi.state.v1.PutShare
+	(*DeleteShare)(nil),          // 69: suodi.state.v1.DeleteShare
+	(*Announce)(nil),             // 70: suodi.state.v1.Announce
+	(*AddSales)(nil),             // 71: suodi.state.v1.AddSales
+	(*ImportOrders)(nil),         // 72: suodi.state.v1.ImportOrders
+	(*UndoOrderImport)(nil),      // 73: suodi.state.v1.UndoOrderImport
+	(*RevertOrders)(nil),         // 74: suodi.state.v1.RevertOrders
+	(*OrderImport)(nil),          // 75: suodi.state.v1.OrderImport
+	(*SaleBefore)(nil),           // 76: suodi.state.v1.SaleBefore
+	(*CustomerBefore)(nil),       // 77: suodi.state.v1.CustomerBefore
+	(*ChangeCustomers)(nil),      // 78: suodi.state.v1.ChangeCustomers
+	(*PutTiers)(nil),             // 79: suodi.state.v1.PutTiers
+	(*PutPartner)(nil),           // 80: suodi.state.v1.PutPartner
+	(*DeletePartner)(nil),        // 81: suodi.state.v1.DeletePartner
+	(*SettleCommissions)(nil),    // 82: suodi.state.v1.SettleCommissions
+	(*PutUser)(nil),              // 83: suodi.state.v1.PutUser
+	(*RemoveUser)(nil),           // 84: suodi.state.v1.RemoveUser
+	(*PutReport)(nil),            // 85: suodi.state.v1.PutReport
+	(*DeleteReport)(nil),         // 86: suodi.state.v1.DeleteReport
+	(*PutSpace)(nil),             // 87: suodi.state.v1.PutSpace
+	(*DeleteSpace)(nil),          // 88: suodi.state.v1.DeleteSpace
+	(*PutInvitation)(nil),        // 89: suodi.state.v1.PutInvitation
+	(*DeleteInvitation)(nil),     // 90: suodi.state.v1.DeleteInvitation
+	(*PutSession)(nil),           // 91: suodi.state.v1.PutSession
+	(*EndSessions)(nil),          // 92: suodi.state.v1.EndSessions
+	(*PutProvider)(nil),          // 93: suodi.state.v1.PutProvider
+	(*DeleteProvider)(nil),       // 94: suodi.state.v1.DeleteProvider
+	(*PutApplicant)(nil),         // 95: suodi.state.v1.PutApplicant
+	(*DeleteApplicant)(nil),      // 96: suodi.state.v1.DeleteApplicant
+	(*Applicant)(nil),            // 97: suodi.state.v1.Applicant
+	(*PutMail)(nil),              // 98: suodi.state.v1.PutMail
+	(*PutDomainFile)(nil),        // 99: suodi.state.v1.PutDomainFile
+	(*DeleteDomainFile)(nil),     // 100: suodi.state.v1.DeleteDomainFile
+	(*RotateToken)(nil),          // 101: suodi.state.v1.RotateToken
+	(*TouchTokens)(nil),          // 102: suodi.state.v1.TouchTokens
+	(*TokenUse)(nil),             // 103: suodi.state.v1.TokenUse
+	(*NoteRefused)(nil),          // 104: suodi.state.v1.NoteRefused
+	(*KeepAudit)(nil),            // 105: suodi.state.v1.KeepAudit
+	(*BeginImport)(nil),          // 106: suodi.state.v1.BeginImport
+	(*ImportLinks)(nil),          // 107: suodi.state.v1.ImportLinks
+	(*ImportedLink)(nil),         // 108: suodi.state.v1.ImportedLink
+	(*RowNote)(nil),              // 109: suodi.state.v1.RowNote
+	(*EndImport)(nil),            // 110: suodi.state.v1.EndImport
+	(*ChangeOwnership)(nil),      // 111: suodi.state.v1.ChangeOwnership
+	(*NoteHealth)(nil),           // 112: suodi.state.v1.NoteHealth
+	(*Checkup)(nil),              // 113: suodi.state.v1.Checkup
+	(*Health)(nil),               // 114: suodi.state.v1.Health
+	(*LeaseVisits)(nil),          // 115: suodi.state.v1.LeaseVisits
+	(*ReturnVisits)(nil),         // 116: suodi.state.v1.ReturnVisits
+	(*VisitCounter)(nil),         // 117: suodi.state.v1.VisitCounter
+	(*VisitEpoch)(nil),           // 118: suodi.state.v1.VisitEpoch
+	(*VisitRange)(nil),           // 119: suodi.state.v1.VisitRange
+	(*VisitLease)(nil),           // 120: suodi.state.v1.VisitLease
+	(*LinkVersion)(nil),          // 121: suodi.state.v1.LinkVersion
+	(*PutMember)(nil),            // 122: suodi.state.v1.PutMember
+	(*RemoveMember)(nil),         // 123: suodi.state.v1.RemoveMember
+	(*PutCluster)(nil),           // 124: suodi.state.v1.PutCluster
+	(*RaiseClusterVersion)(nil),  // 125: suodi.state.v1.RaiseClusterVersion
+	(*ConfirmTime)(nil),          // 126: suodi.state.v1.ConfirmTime
+	(*ConfirmedTime)(nil),        // 127: suodi.state.v1.ConfirmedTime
+	(*DeletionNotes)(nil),        // 128: suodi.state.v1.DeletionNotes
+	(*DeletionNote)(nil),         // 129: suodi.state.v1.DeletionNote
+	(*Member)(nil),               // 130: suodi.state.v1.Member
+	(*Cluster)(nil),              // 131: suodi.state.v1.Cluster
+	(*PutBlocklist)(nil),         // 132: suodi.state.v1.PutBlocklist
+	(*PutBlocklistPart)(nil),     // 133: suodi.state.v1.PutBlocklistPart
+	(*EditBlocklist)(nil),        // 134: suodi.state.v1.EditBlocklist
+	(*BlockNote)(nil),            // 135: suodi.state.v1.BlockNote
+	(*PartEdit)(nil),             // 136: suodi.state.v1.PartEdit
+	(*DeleteBlocklist)(nil),      // 137: suodi.state.v1.DeleteBlocklist
+	(*Blocklist)(nil),            // 138: suodi.state.v1.Blocklist
+	(*ListChange)(nil),           // 139: suodi.state.v1.ListChange
+	(*PutWebhook)(nil),           // 140: suodi.state.v1.PutWebhook
+	(*DeleteWebhook)(nil),        // 141: suodi.state.v1.DeleteWebhook
+	(*NoteDelivery)(nil),         // 142: suodi.state.v1.NoteDelivery
+	(*NoteDeliveries)(nil),       // 143: suodi.state.v1.NoteDeliveries
+	(*Redeliver)(nil),            // 144: suodi.state.v1.Redeliver
+	(*TestWebhook)(nil),          // 145: suodi.state.v1.TestWebhook
+	(*RemindLive)(nil),           // 146: suodi.state.v1.RemindLive
+	(*PutWeekPicture)(nil),       // 147: suodi.state.v1.PutWeekPicture
+	(*PutGroupMembers)(nil),      // 148: suodi.state.v1.PutGroupMembers
+	(*PostToGroup)(nil),          // 149: suodi.state.v1.PostToGroup
+	(*RenewLiveSecret)(nil),      // 150: suodi.state.v1.RenewLiveSecret
+	(*ExpireLinks)(nil),          // 151: suodi.state.v1.ExpireLinks
+	(*Webhook)(nil),              // 152: suodi.state.v1.Webhook
+	(*Outbox)(nil),               // 153: suodi.state.v1.Outbox
+	(*Event)(nil),                // 154: suodi.state.v1.Event
+	(*EventSlugs)(nil),           // 155: suodi.state.v1.EventSlugs
+	(*EventLog)(nil),             // 156: suodi.state.v1.EventLog
+	(*EventLink)(nil),            // 157: suodi.state.v1.EventLink
+	(*EventPost)(nil),            // 158: suodi.state.v1.EventPost
+	(*EventSlot)(nil),            // 159: suodi.state.v1.EventSlot
+	(*Delivery)(nil),             // 160: suodi.state.v1.Delivery
+	(*Result)(nil),               // 161: suodi.state.v1.Result
+	(*Outcome)(nil),              // 162: suodi.state.v1.Outcome
+	(*Import)(nil),               // 163: suodi.state.v1.Import
+	(*RowSpan)(nil),              // 164: suodi.state.v1.RowSpan
+	(*Link)(nil),                 // 165: suodi.state.v1.Link
+	(*LinkPlace)(nil),            // 166: suodi.state.v1.LinkPlace
+	(*LinkReach)(nil),            // 167: suodi.state.v1.LinkReach
+	(*Week)(nil),                 // 168: suodi.state.v1.Week
+	(*Entry)(nil),                // 169: suodi.state.v1.Entry
+	(*Live)(nil),                 // 170: suodi.state.v1.Live
+	(*FormerTopic)(nil),          // 171: suodi.state.v1.FormerTopic
+	(*Slot)(nil),                 // 172: suodi.state.v1.Slot
+	(*Quota)(nil),                // 173: suodi.state.v1.Quota
+	(*Route)(nil),                // 174: suodi.state.v1.Route
+	(*Split)(nil),                // 175: suodi.state.v1.Split
+	(*Share)(nil),                // 176: suodi.state.v1.Share
+	(*Utm)(nil),                  // 177: suodi.state.v1.Utm
+	(*DeepLinks)(nil),            // 178: suodi.state.v1.DeepLinks
+	(*Card)(nil),                 // 179: suodi.state.v1.Card
+	(*Domain)(nil),               // 180: suodi.state.v1.Domain
+	(*Filter)(nil),               // 181: suodi.state.v1.Filter
+	(*Canary)(nil),               // 182: suodi.state.v1.Canary
+	(*FilterEvent)(nil),          // 183: suodi.state.v1.FilterEvent
+	(*FilterVersion)(nil),        // 184: suodi.state.v1.FilterVersion
+	(*Upload)(nil),               // 185: suodi.state.v1.Upload
+	(*Chain)(nil),                // 186: suodi.state.v1.Chain
+	(*Place)(nil),                // 187: suodi.state.v1.Place
+	(*Token)(nil),                // 188: suodi.state.v1.Token
+	(*Session)(nil),              // 189: suodi.state.v1.Session
+	(*User)(nil),                 // 190: suodi.state.v1.User
+	(*Role)(nil),                 // 191: suodi.state.v1.Role
+	(*Passkey)(nil),              // 192: suodi.state.v1.Passkey
+	(*Identity)(nil),             // 193: suodi.state.v1.Identity
+	(*Provider)(nil),             // 194: suodi.state.v1.Provider
+	(*GroupRole)(nil),            // 195: suodi.state.v1.GroupRole
+	(*Mail)(nil),                 // 196: suodi.state.v1.Mail
+	(*Space)(nil),                // 197: suodi.state.v1.Space
+	(*Report)(nil),               // 198: suodi.state.v1.Report
+	(*Invitation)(nil),           // 199: suodi.state.v1.Invitation
+	(*AuditRecord)(nil),          // 200: suodi.state.v1.AuditRecord
+	(*AuditEntity)(nil),          // 201: suodi.state.v1.AuditEntity
+	(*AuditLog)(nil),             // 202: suodi.state.v1.AuditLog
+	(*Authority)(nil),            // 203: suodi.state.v1.Authority
+	(*SigningKey)(nil),           // 204: suodi.state.v1.SigningKey
+	(*JoinToken)(nil),            // 205: suodi.state.v1.JoinToken
+	(*NodeIdentity)(nil),         // 206: suodi.state.v1.NodeIdentity
+	(*NodeCertificate)(nil),      // 207: suodi.state.v1.NodeCertificate
+	(*Revoked)(nil),              // 208: suodi.state.v1.Revoked
+	(*CachedResult)(nil),         // 209: suodi.state.v1.CachedResult
+	(*Template)(nil),             // 210: suodi.state.v1.Template
+	(*KitUse)(nil),               // 211: suodi.state.v1.KitUse
+	(*PutKitUse)(nil),            // 212: suodi.state.v1.PutKitUse
+	(*DeleteKitUse)(nil),         // 213: suodi.state.v1.DeleteKitUse
+	(*LinkPage)(nil),             // 214: suodi.state.v1.LinkPage
+	(*Button)(nil),               // 215: suodi.state.v1.Button
+	(*Campaign)(nil),             // 216: suodi.state.v1.Campaign
+	(*ReportRecipients)(nil),     // 217: suodi.state.v1.ReportRecipients
+	(*MailRecipient)(nil),        // 218: suodi.state.v1.MailRecipient
+	(*ChosenWebhook)(nil),        // 219: suodi.state.v1.ChosenWebhook
+	(*SaleSum)(nil),              // 220: suodi.state.v1.SaleSum
+	(*Customer)(nil),             // 221: suodi.state.v1.Customer
+	(*CustomerBook)(nil),         // 222: suodi.state.v1.CustomerBook
+	(*Tiers)(nil),                // 223: suodi.state.v1.Tiers
+	(*Partner)(nil),              // 224: suodi.state.v1.Partner
+	(*PartnerTerms)(nil),         // 225: suodi.state.v1.PartnerTerms
+	(*Commission)(nil),           // 226: suodi.state.v1.Commission
+	(*CommissionRefund)(nil),     // 227: suodi.state.v1.CommissionRefund
+	(*SharedPage)(nil),           // 228: suodi.state.v1.SharedPage
+	(*ReachPlace)(nil),           // 229: suodi.state.v1.ReachPlace
+	(*Reach)(nil),                // 230: suodi.state.v1.Reach
+	(*Author)(nil),               // 231: suodi.state.v1.Author
+	(*Authorship)(nil),           // 232: suodi.state.v1.Authorship
+	(*Adopt)(nil),                // 233: suodi.state.v1.Adopt
+	(*feedpb.Revision)(nil),      // 234: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 235: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 236: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 237: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 238: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 239: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 240: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 241: suodi.feed.v1.LeaseRest
+	(*feedpb.Lease)(nil),         // 242: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 243: suodi.feed.v1.FilterBinding
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	8,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -21014,69 +21171,69 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	34,  // 4: suodi.state.v1.Operation.create_link:type_name -> suodi.state.v1.CreateLink
 	35,  // 5: suodi.state.v1.Operation.update_link:type_name -> suodi.state.v1.UpdateLink
 	36,  // 6: suodi.state.v1.Operation.delete_link:type_name -> suodi.state.v1.DeleteLink
-	41,  // 7: suodi.state.v1.Operation.put_domain:type_name -> suodi.state.v1.PutDomain
-	42,  // 8: suodi.state.v1.Operation.put_platform:type_name -> suodi.state.v1.PutPlatform
-	44,  // 9: suodi.state.v1.Operation.stage_filter:type_name -> suodi.state.v1.StageFilter
-	45,  // 10: suodi.state.v1.Operation.promote_filter:type_name -> suodi.state.v1.PromoteFilter
-	57,  // 11: suodi.state.v1.Operation.rollback_filter:type_name -> suodi.state.v1.RollbackFilter
-	59,  // 12: suodi.state.v1.Operation.put_chain:type_name -> suodi.state.v1.PutChain
-	60,  // 13: suodi.state.v1.Operation.put_token:type_name -> suodi.state.v1.PutToken
-	61,  // 14: suodi.state.v1.Operation.delete_token:type_name -> suodi.state.v1.DeleteToken
-	43,  // 15: suodi.state.v1.Operation.put_chunk:type_name -> suodi.state.v1.PutChunk
-	48,  // 16: suodi.state.v1.Operation.halt_canary:type_name -> suodi.state.v1.HaltCanary
-	49,  // 17: suodi.state.v1.Operation.put_secret:type_name -> suodi.state.v1.PutSecret
-	62,  // 18: suodi.state.v1.Operation.put_template:type_name -> suodi.state.v1.PutTemplate
-	63,  // 19: suodi.state.v1.Operation.delete_template:type_name -> suodi.state.v1.DeleteTemplate
-	97,  // 20: suodi.state.v1.Operation.put_domain_file:type_name -> suodi.state.v1.PutDomainFile
-	98,  // 21: suodi.state.v1.Operation.delete_domain_file:type_name -> suodi.state.v1.DeleteDomainFile
-	100, // 22: suodi.state.v1.Operation.touch_tokens:type_name -> suodi.state.v1.TouchTokens
-	102, // 23: suodi.state.v1.Operation.note_refused:type_name -> suodi.state.v1.NoteRefused
-	103, // 24: suodi.state.v1.Operation.keep_audit:type_name -> suodi.state.v1.KeepAudit
-	99,  // 25: suodi.state.v1.Operation.rotate_token:type_name -> suodi.state.v1.RotateToken
-	50,  // 26: suodi.state.v1.Operation.put_authority:type_name -> suodi.state.v1.PutAuthority
-	51,  // 27: suodi.state.v1.Operation.put_join_token:type_name -> suodi.state.v1.PutJoinToken
-	52,  // 28: suodi.state.v1.Operation.redeem_join_token:type_name -> suodi.state.v1.RedeemJoinToken
-	53,  // 29: suodi.state.v1.Operation.delete_join_token:type_name -> suodi.state.v1.DeleteJoinToken
-	54,  // 30: suodi.state.v1.Operation.issue_certificate:type_name -> suodi.state.v1.IssueCertificate
-	55,  // 31: suodi.state.v1.Operation.revoke_identity:type_name -> suodi.state.v1.RevokeIdentity
-	56,  // 32: suodi.state.v1.Operation.put_signer:type_name -> suodi.state.v1.PutSigner
-	104, // 33: suodi.state.v1.Operation.begin_import:type_name -> suodi.state.v1.BeginImport
-	105, // 34: suodi.state.v1.Operation.import_links:type_name -> suodi.state.v1.ImportLinks
-	108, // 35: suodi.state.v1.Operation.end_import:type_name -> suodi.state.v1.EndImport
-	109, // 36: suodi.state.v1.Operation.change_ownership:type_name -> suodi.state.v1.ChangeOwnership
-	120, // 37: suodi.state.v1.Operation.put_member:type_name -> suodi.state.v1.PutMember
-	121, // 38: suodi.state.v1.Operation.remove_member:type_name -> suodi.state.v1.RemoveMember
-	122, // 39: suodi.state.v1.Operation.put_cluster:type_name -> suodi.state.v1.PutCluster
-	113, // 40: suodi.state.v1.Operation.lease_visits:type_name -> suodi.state.v1.LeaseVisits
-	114, // 41: suodi.state.v1.Operation.return_visits:type_name -> suodi.state.v1.ReturnVisits
-	130, // 42: suodi.state.v1.Operation.put_blocklist:type_name -> suodi.state.v1.PutBlocklist
-	131, // 43: suodi.state.v1.Operation.put_blocklist_part:type_name -> suodi.state.v1.PutBlocklistPart
-	135, // 44: suodi.state.v1.Operation.delete_blocklist:type_name -> suodi.state.v1.DeleteBlocklist
-	138, // 45: suodi.state.v1.Operation.put_webhook:type_name -> suodi.state.v1.PutWebhook
-	139, // 46: suodi.state.v1.Operation.delete_webhook:type_name -> suodi.state.v1.DeleteWebhook
-	140, // 47: suodi.state.v1.Operation.note_delivery:type_name -> suodi.state.v1.NoteDelivery
-	141, // 48: suodi.state.v1.Operation.note_deliveries:type_name -> suodi.state.v1.NoteDeliveries
-	142, // 49: suodi.state.v1.Operation.redeliver:type_name -> suodi.state.v1.Redeliver
-	143, // 50: suodi.state.v1.Operation.test_webhook:type_name -> suodi.state.v1.TestWebhook
-	149, // 51: suodi.state.v1.Operation.expire_links:type_name -> suodi.state.v1.ExpireLinks
+	43,  // 7: suodi.state.v1.Operation.put_domain:type_name -> suodi.state.v1.PutDomain
+	44,  // 8: suodi.state.v1.Operation.put_platform:type_name -> suodi.state.v1.PutPlatform
+	46,  // 9: suodi.state.v1.Operation.stage_filter:type_name -> suodi.state.v1.StageFilter
+	47,  // 10: suodi.state.v1.Operation.promote_filter:type_name -> suodi.state.v1.PromoteFilter
+	59,  // 11: suodi.state.v1.Operation.rollback_filter:type_name -> suodi.state.v1.RollbackFilter
+	61,  // 12: suodi.state.v1.Operation.put_chain:type_name -> suodi.state.v1.PutChain
+	62,  // 13: suodi.state.v1.Operation.put_token:type_name -> suodi.state.v1.PutToken
+	63,  // 14: suodi.state.v1.Operation.delete_token:type_name -> suodi.state.v1.DeleteToken
+	45,  // 15: suodi.state.v1.Operation.put_chunk:type_name -> suodi.state.v1.PutChunk
+	50,  // 16: suodi.state.v1.Operation.halt_canary:type_name -> suodi.state.v1.HaltCanary
+	51,  // 17: suodi.state.v1.Operation.put_secret:type_name -> suodi.state.v1.PutSecret
+	64,  // 18: suodi.state.v1.Operation.put_template:type_name -> suodi.state.v1.PutTemplate
+	65,  // 19: suodi.state.v1.Operation.delete_template:type_name -> suodi.state.v1.DeleteTemplate
+	99,  // 20: suodi.state.v1.Operation.put_domain_file:type_name -> suodi.state.v1.PutDomainFile
+	100, // 21: suodi.state.v1.Operation.delete_domain_file:type_name -> suodi.state.v1.DeleteDomainFile
+	102, // 22: suodi.state.v1.Operation.touch_tokens:type_name -> suodi.state.v1.TouchTokens
+	104, // 23: suodi.state.v1.Operation.note_refused:type_name -> suodi.state.v1.NoteRefused
+	105, // 24: suodi.state.v1.Operation.keep_audit:type_name -> suodi.state.v1.KeepAudit
+	101, // 25: suodi.state.v1.Operation.rotate_token:type_name -> suodi.state.v1.RotateToken
+	52,  // 26: suodi.state.v1.Operation.put_authority:type_name -> suodi.state.v1.PutAuthority
+	53,  // 27: suodi.state.v1.Operation.put_join_token:type_name -> suodi.state.v1.PutJoinToken
+	54,  // 28: suodi.state.v1.Operation.redeem_join_token:type_name -> suodi.state.v1.RedeemJoinToken
+	55,  // 29: suodi.state.v1.Operation.delete_join_token:type_name -> suodi.state.v1.DeleteJoinToken
+	56,  // 30: suodi.state.v1.Operation.issue_certificate:type_name -> suodi.state.v1.IssueCertificate
+	57,  // 31: suodi.state.v1.Operation.revoke_identity:type_name -> suodi.state.v1.RevokeIdentity
+	58,  // 32: suodi.state.v1.Operation.put_signer:type_name -> suodi.state.v1.PutSigner
+	106, // 33: suodi.state.v1.Operation.begin_import:type_name -> suodi.state.v1.BeginImport
+	107, // 34: suodi.state.v1.Operation.import_links:type_name -> suodi.state.v1.ImportLinks
+	110, // 35: suodi.state.v1.Operation.end_import:type_name -> suodi.state.v1.EndImport
+	111, // 36: suodi.state.v1.Operation.change_ownership:type_name -> suodi.state.v1.ChangeOwnership
+	122, // 37: suodi.state.v1.Operation.put_member:type_name -> suodi.state.v1.PutMember
+	123, // 38: suodi.state.v1.Operation.remove_member:type_name -> suodi.state.v1.RemoveMember
+	124, // 39: suodi.state.v1.Operation.put_cluster:type_name -> suodi.state.v1.PutCluster
+	115, // 40: suodi.state.v1.Operation.lease_visits:type_name -> suodi.state.v1.LeaseVisits
+	116, // 41: suodi.state.v1.Operation.return_visits:type_name -> suodi.state.v1.ReturnVisits
+	132, // 42: suodi.state.v1.Operation.put_blocklist:type_name -> suodi.state.v1.PutBlocklist
+	133, // 43: suodi.state.v1.Operation.put_blocklist_part:type_name -> suodi.state.v1.PutBlocklistPart
+	137, // 44: suodi.state.v1.Operation.delete_blocklist:type_name -> suodi.state.v1.DeleteBlocklist
+	140, // 45: suodi.state.v1.Operation.put_webhook:type_name -> suodi.state.v1.PutWebhook
+	141, // 46: suodi.state.v1.Operation.delete_webhook:type_name -> suodi.state.v1.DeleteWebhook
+	142, // 47: suodi.state.v1.Operation.note_delivery:type_name -> suodi.state.v1.NoteDelivery
+	143, // 48: suodi.state.v1.Operation.note_deliveries:type_name -> suodi.state.v1.NoteDeliveries
+	144, // 49: suodi.state.v1.Operation.redeliver:type_name -> suodi.state.v1.Redeliver
+	145, // 50: suodi.state.v1.Operation.test_webhook:type_name -> suodi.state.v1.TestWebhook
+	151, // 51: suodi.state.v1.Operation.expire_links:type_name -> suodi.state.v1.ExpireLinks
 	37,  // 52: suodi.state.v1.Operation.restore_link:type_name -> suodi.state.v1.RestoreLink
 	38,  // 53: suodi.state.v1.Operation.rename_link:type_name -> suodi.state.v1.RenameLink
 	39,  // 54: suodi.state.v1.Operation.purge_trash:type_name -> suodi.state.v1.PurgeTrash
-	40,  // 55: suodi.state.v1.Operation.keep_trash:type_name -> suodi.state.v1.KeepTrash
-	110, // 56: suodi.state.v1.Operation.note_health:type_name -> suodi.state.v1.NoteHealth
-	132, // 57: suodi.state.v1.Operation.edit_blocklist:type_name -> suodi.state.v1.EditBlocklist
-	123, // 58: suodi.state.v1.Operation.raise_cluster_version:type_name -> suodi.state.v1.RaiseClusterVersion
-	124, // 59: suodi.state.v1.Operation.confirm_time:type_name -> suodi.state.v1.ConfirmTime
+	42,  // 55: suodi.state.v1.Operation.keep_trash:type_name -> suodi.state.v1.KeepTrash
+	112, // 56: suodi.state.v1.Operation.note_health:type_name -> suodi.state.v1.NoteHealth
+	134, // 57: suodi.state.v1.Operation.edit_blocklist:type_name -> suodi.state.v1.EditBlocklist
+	125, // 58: suodi.state.v1.Operation.raise_cluster_version:type_name -> suodi.state.v1.RaiseClusterVersion
+	126, // 59: suodi.state.v1.Operation.confirm_time:type_name -> suodi.state.v1.ConfirmTime
 	25,  // 60: suodi.state.v1.Operation.add_clicks:type_name -> suodi.state.v1.AddClicks
 	28,  // 61: suodi.state.v1.Operation.compact_clicks:type_name -> suodi.state.v1.CompactClicks
 	30,  // 62: suodi.state.v1.Operation.expire_clicks:type_name -> suodi.state.v1.ExpireClicks
 	31,  // 63: suodi.state.v1.Operation.put_visitor_keys:type_name -> suodi.state.v1.PutVisitorKeys
-	144, // 64: suodi.state.v1.Operation.remind_live:type_name -> suodi.state.v1.RemindLive
-	148, // 65: suodi.state.v1.Operation.renew_live_secret:type_name -> suodi.state.v1.RenewLiveSecret
-	145, // 66: suodi.state.v1.Operation.put_week_picture:type_name -> suodi.state.v1.PutWeekPicture
-	146, // 67: suodi.state.v1.Operation.put_group_members:type_name -> suodi.state.v1.PutGroupMembers
-	93,  // 68: suodi.state.v1.Operation.put_applicant:type_name -> suodi.state.v1.PutApplicant
-	94,  // 69: suodi.state.v1.Operation.delete_applicant:type_name -> suodi.state.v1.DeleteApplicant
+	146, // 64: suodi.state.v1.Operation.remind_live:type_name -> suodi.state.v1.RemindLive
+	150, // 65: suodi.state.v1.Operation.renew_live_secret:type_name -> suodi.state.v1.RenewLiveSecret
+	147, // 66: suodi.state.v1.Operation.put_week_picture:type_name -> suodi.state.v1.PutWeekPicture
+	148, // 67: suodi.state.v1.Operation.put_group_members:type_name -> suodi.state.v1.PutGroupMembers
+	95,  // 68: suodi.state.v1.Operation.put_applicant:type_name -> suodi.state.v1.PutApplicant
+	96,  // 69: suodi.state.v1.Operation.delete_applicant:type_name -> suodi.state.v1.DeleteApplicant
 	14,  // 70: suodi.state.v1.Operation.put_acme:type_name -> suodi.state.v1.PutAcme
 	16,  // 71: suodi.state.v1.Operation.put_acme_account:type_name -> suodi.state.v1.PutAcmeAccount
 	19,  // 72: suodi.state.v1.Operation.put_certificate:type_name -> suodi.state.v1.PutCertificate
@@ -21087,238 +21244,240 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	24,  // 77: suodi.state.v1.Operation.store_certificate:type_name -> suodi.state.v1.StoreCertificate
 	11,  // 78: suodi.state.v1.Operation.note_edges:type_name -> suodi.state.v1.NoteEdges
 	12,  // 79: suodi.state.v1.Operation.forget_edge:type_name -> suodi.state.v1.ForgetEdge
-	81,  // 80: suodi.state.v1.Operation.put_user:type_name -> suodi.state.v1.PutUser
-	82,  // 81: suodi.state.v1.Operation.remove_user:type_name -> suodi.state.v1.RemoveUser
-	85,  // 82: suodi.state.v1.Operation.put_space:type_name -> suodi.state.v1.PutSpace
-	86,  // 83: suodi.state.v1.Operation.delete_space:type_name -> suodi.state.v1.DeleteSpace
-	87,  // 84: suodi.state.v1.Operation.put_invitation:type_name -> suodi.state.v1.PutInvitation
-	88,  // 85: suodi.state.v1.Operation.delete_invitation:type_name -> suodi.state.v1.DeleteInvitation
-	89,  // 86: suodi.state.v1.Operation.put_session:type_name -> suodi.state.v1.PutSession
-	90,  // 87: suodi.state.v1.Operation.end_sessions:type_name -> suodi.state.v1.EndSessions
-	91,  // 88: suodi.state.v1.Operation.put_provider:type_name -> suodi.state.v1.PutProvider
-	92,  // 89: suodi.state.v1.Operation.delete_provider:type_name -> suodi.state.v1.DeleteProvider
-	96,  // 90: suodi.state.v1.Operation.put_mail:type_name -> suodi.state.v1.PutMail
-	83,  // 91: suodi.state.v1.Operation.put_report:type_name -> suodi.state.v1.PutReport
-	84,  // 92: suodi.state.v1.Operation.delete_report:type_name -> suodi.state.v1.DeleteReport
-	58,  // 93: suodi.state.v1.Operation.delete_filter:type_name -> suodi.state.v1.DeleteFilter
-	64,  // 94: suodi.state.v1.Operation.put_campaign:type_name -> suodi.state.v1.PutCampaign
-	65,  // 95: suodi.state.v1.Operation.delete_campaign:type_name -> suodi.state.v1.DeleteCampaign
-	69,  // 96: suodi.state.v1.Operation.add_sales:type_name -> suodi.state.v1.AddSales
-	70,  // 97: suodi.state.v1.Operation.import_orders:type_name -> suodi.state.v1.ImportOrders
-	71,  // 98: suodi.state.v1.Operation.undo_order_import:type_name -> suodi.state.v1.UndoOrderImport
-	72,  // 99: suodi.state.v1.Operation.revert_orders:type_name -> suodi.state.v1.RevertOrders
-	66,  // 100: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
-	67,  // 101: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
-	68,  // 102: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
-	210, // 103: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
-	211, // 104: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
-	76,  // 105: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
-	77,  // 106: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
-	78,  // 107: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
-	79,  // 108: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
-	80,  // 109: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
-	147, // 110: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
-	231, // 111: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
-	10,  // 112: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
-	13,  // 113: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	232, // 114: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
-	15,  // 115: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
-	18,  // 116: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	232, // 117: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	232, // 118: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
-	18,  // 119: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	233, // 120: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
-	27,  // 121: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
-	26,  // 122: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	234, // 123: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	234, // 124: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
-	29,  // 125: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	234, // 126: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
-	163, // 127: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
-	163, // 128: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	232, // 129: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	232, // 130: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	232, // 131: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
-	163, // 132: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	232, // 133: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	178, // 134: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	232, // 135: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	235, // 136: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	232, // 137: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	232, // 138: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	232, // 139: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
-	46,  // 140: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
-	47,  // 141: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	232, // 142: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
-	46,  // 143: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
-	47,  // 144: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	232, // 145: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	232, // 146: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	201, // 147: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	203, // 148: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	205, // 149: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	205, // 150: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	202, // 151: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	232, // 152: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	232, // 153: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	185, // 154: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	232, // 155: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	186, // 156: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	208, // 157: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	232, // 158: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	232, // 159: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	214, // 160: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	232, // 161: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	232, // 162: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	226, // 163: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	232, // 164: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	232, // 165: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
-	155, // 166: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	236, // 167: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
-	73,  // 168: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
-	218, // 169: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
-	4,   // 170: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
-	236, // 171: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
-	224, // 172: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
-	5,   // 173: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	221, // 174: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	222, // 175: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	232, // 176: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	232, // 177: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	232, // 178: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	224, // 179: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	188, // 180: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	232, // 181: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	232, // 182: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	196, // 183: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	232, // 184: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	232, // 185: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	195, // 186: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	232, // 187: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	232, // 188: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	197, // 189: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	186, // 190: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	192, // 191: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	232, // 192: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	232, // 193: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
-	95,  // 194: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
-	232, // 195: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
-	191, // 196: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
-	194, // 197: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	232, // 198: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	237, // 199: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
-	101, // 200: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	199, // 201: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
-	0,   // 202: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
-	106, // 203: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
-	107, // 204: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
-	163, // 205: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	232, // 206: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
-	2,   // 207: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
-	111, // 208: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	232, // 209: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	238, // 210: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	239, // 211: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
-	117, // 212: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
-	118, // 213: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
-	163, // 214: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
-	128, // 215: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
-	129, // 216: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
-	127, // 217: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
-	136, // 218: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	232, // 219: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	232, // 220: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
-	136, // 221: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	232, // 222: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	134, // 223: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
-	133, // 224: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	232, // 225: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	136, // 226: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
-	150, // 227: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	232, // 228: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	232, // 229: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
-	158, // 230: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
-	158, // 231: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
-	155, // 232: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	232, // 233: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	230, // 234: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
-	155, // 235: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
-	153, // 236: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
-	157, // 237: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
-	156, // 238: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
-	152, // 239: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
-	160, // 240: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
-	1,   // 241: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	232, // 242: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
-	163, // 243: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	235, // 244: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	179, // 245: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	204, // 246: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
-	161, // 247: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	240, // 248: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	234, // 249: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
-	73,  // 250: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
-	2,   // 251: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
-	162, // 252: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	241, // 253: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	171, // 254: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	172, // 255: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	173, // 256: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	175, // 257: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	176, // 258: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	177, // 259: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
-	168, // 260: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
-	166, // 261: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	212, // 262: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
-	167, // 263: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	170, // 264: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	169, // 265: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
-	174, // 266: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	241, // 267: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	180, // 268: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	47,  // 269: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	232, // 270: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 271: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	47,  // 272: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	185, // 273: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	187, // 274: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	189, // 275: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	190, // 276: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	191, // 277: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	189, // 278: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	193, // 279: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	189, // 280: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	189, // 281: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	229, // 282: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
-	7,   // 283: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	232, // 284: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	199, // 285: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	232, // 286: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	232, // 287: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	205, // 288: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	159, // 289: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	209, // 290: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	232, // 291: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	232, // 292: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	213, // 293: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	228, // 294: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
-	230, // 295: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
-	215, // 296: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
-	216, // 297: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
-	217, // 298: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
-	223, // 299: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	230, // 300: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
-	225, // 301: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	228, // 302: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
-	230, // 303: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
-	227, // 304: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
-	229, // 305: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
-	229, // 306: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
-	307, // [307:307] is the sub-list for method output_type
-	307, // [307:307] is the sub-list for method input_type
-	307, // [307:307] is the sub-list for extension type_name
-	307, // [307:307] is the sub-list for extension extendee
-	0,   // [0:307] is the sub-list for field type_name
+	83,  // 80: suodi.state.v1.Operation.put_user:type_name -> suodi.state.v1.PutUser
+	84,  // 81: suodi.state.v1.Operation.remove_user:type_name -> suodi.state.v1.RemoveUser
+	87,  // 82: suodi.state.v1.Operation.put_space:type_name -> suodi.state.v1.PutSpace
+	88,  // 83: suodi.state.v1.Operation.delete_space:type_name -> suodi.state.v1.DeleteSpace
+	89,  // 84: suodi.state.v1.Operation.put_invitation:type_name -> suodi.state.v1.PutInvitation
+	90,  // 85: suodi.state.v1.Operation.delete_invitation:type_name -> suodi.state.v1.DeleteInvitation
+	91,  // 86: suodi.state.v1.Operation.put_session:type_name -> suodi.state.v1.PutSession
+	92,  // 87: suodi.state.v1.Operation.end_sessions:type_name -> suodi.state.v1.EndSessions
+	93,  // 88: suodi.state.v1.Operation.put_provider:type_name -> suodi.state.v1.PutProvider
+	94,  // 89: suodi.state.v1.Operation.delete_provider:type_name -> suodi.state.v1.DeleteProvider
+	98,  // 90: suodi.state.v1.Operation.put_mail:type_name -> suodi.state.v1.PutMail
+	85,  // 91: suodi.state.v1.Operation.put_report:type_name -> suodi.state.v1.PutReport
+	86,  // 92: suodi.state.v1.Operation.delete_report:type_name -> suodi.state.v1.DeleteReport
+	60,  // 93: suodi.state.v1.Operation.delete_filter:type_name -> suodi.state.v1.DeleteFilter
+	66,  // 94: suodi.state.v1.Operation.put_campaign:type_name -> suodi.state.v1.PutCampaign
+	67,  // 95: suodi.state.v1.Operation.delete_campaign:type_name -> suodi.state.v1.DeleteCampaign
+	71,  // 96: suodi.state.v1.Operation.add_sales:type_name -> suodi.state.v1.AddSales
+	72,  // 97: suodi.state.v1.Operation.import_orders:type_name -> suodi.state.v1.ImportOrders
+	73,  // 98: suodi.state.v1.Operation.undo_order_import:type_name -> suodi.state.v1.UndoOrderImport
+	74,  // 99: suodi.state.v1.Operation.revert_orders:type_name -> suodi.state.v1.RevertOrders
+	68,  // 100: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
+	69,  // 101: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
+	70,  // 102: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
+	212, // 103: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
+	213, // 104: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
+	78,  // 105: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
+	79,  // 106: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
+	80,  // 107: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
+	81,  // 108: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
+	82,  // 109: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
+	149, // 110: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
+	233, // 111: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
+	40,  // 112: suodi.state.v1.Operation.put_guard:type_name -> suodi.state.v1.PutGuard
+	41,  // 113: suodi.state.v1.Operation.note_risk:type_name -> suodi.state.v1.NoteRisk
+	10,  // 114: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
+	13,  // 115: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
+	234, // 116: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	15,  // 117: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
+	18,  // 118: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
+	234, // 119: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	234, // 120: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	18,  // 121: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
+	235, // 122: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	27,  // 123: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
+	26,  // 124: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
+	236, // 125: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	236, // 126: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	29,  // 127: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
+	236, // 128: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	165, // 129: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
+	165, // 130: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
+	234, // 131: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	234, // 132: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	234, // 133: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	165, // 134: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
+	234, // 135: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	180, // 136: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	234, // 137: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	237, // 138: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	234, // 139: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	234, // 140: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	234, // 141: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	48,  // 142: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
+	49,  // 143: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
+	234, // 144: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	48,  // 145: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
+	49,  // 146: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
+	234, // 147: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	234, // 148: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	203, // 149: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	205, // 150: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	207, // 151: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	207, // 152: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	204, // 153: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	234, // 154: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	234, // 155: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	187, // 156: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	234, // 157: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	188, // 158: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	210, // 159: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	234, // 160: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	234, // 161: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	216, // 162: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	234, // 163: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	234, // 164: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	228, // 165: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	234, // 166: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	234, // 167: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	157, // 168: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
+	238, // 169: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	75,  // 170: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
+	220, // 171: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
+	4,   // 172: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
+	238, // 173: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
+	226, // 174: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
+	5,   // 175: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
+	223, // 176: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	224, // 177: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	234, // 178: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	234, // 179: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	234, // 180: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	226, // 181: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	190, // 182: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	234, // 183: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	234, // 184: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	198, // 185: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	234, // 186: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	234, // 187: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	197, // 188: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	234, // 189: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	234, // 190: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	199, // 191: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	188, // 192: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	194, // 193: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	234, // 194: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	234, // 195: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	97,  // 196: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
+	234, // 197: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	193, // 198: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	196, // 199: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	234, // 200: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	239, // 201: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	103, // 202: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
+	201, // 203: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	0,   // 204: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
+	108, // 205: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
+	109, // 206: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
+	165, // 207: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
+	234, // 208: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	2,   // 209: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
+	113, // 210: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
+	234, // 211: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	240, // 212: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	241, // 213: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	119, // 214: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
+	120, // 215: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
+	165, // 216: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
+	130, // 217: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
+	131, // 218: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
+	129, // 219: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
+	138, // 220: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	234, // 221: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	234, // 222: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	138, // 223: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	234, // 224: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	136, // 225: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
+	135, // 226: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
+	234, // 227: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	138, // 228: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
+	152, // 229: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
+	234, // 230: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	234, // 231: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	160, // 232: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
+	160, // 233: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
+	157, // 234: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
+	234, // 235: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	232, // 236: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
+	157, // 237: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
+	155, // 238: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
+	159, // 239: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
+	158, // 240: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
+	154, // 241: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
+	162, // 242: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
+	1,   // 243: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
+	234, // 244: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	165, // 245: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
+	237, // 246: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	181, // 247: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	206, // 248: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	163, // 249: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
+	242, // 250: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	236, // 251: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	75,  // 252: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
+	2,   // 253: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
+	164, // 254: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
+	243, // 255: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	173, // 256: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	174, // 257: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	175, // 258: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	177, // 259: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	178, // 260: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	179, // 261: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	170, // 262: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
+	168, // 263: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
+	214, // 264: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	169, // 265: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
+	172, // 266: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	171, // 267: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
+	176, // 268: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	243, // 269: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	182, // 270: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	49,  // 271: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	234, // 272: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 273: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	49,  // 274: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	187, // 275: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	189, // 276: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	191, // 277: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	192, // 278: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	193, // 279: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	191, // 280: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	195, // 281: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	191, // 282: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	191, // 283: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	231, // 284: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	7,   // 285: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	234, // 286: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	201, // 287: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	234, // 288: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	234, // 289: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	207, // 290: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	161, // 291: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	211, // 292: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	234, // 293: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	234, // 294: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	215, // 295: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	230, // 296: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	232, // 297: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	217, // 298: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
+	218, // 299: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
+	219, // 300: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
+	225, // 301: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	232, // 302: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	227, // 303: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	230, // 304: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	232, // 305: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	229, // 306: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	231, // 307: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	231, // 308: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	309, // [309:309] is the sub-list for method output_type
+	309, // [309:309] is the sub-list for method input_type
+	309, // [309:309] is the sub-list for extension type_name
+	309, // [309:309] is the sub-list for extension extendee
+	0,   // [0:309] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -21435,8 +21594,10 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_SettleCommissions)(nil),
 		(*Operation_PostToGroup)(nil),
 		(*Operation_Adopt)(nil),
+		(*Operation_PutGuard)(nil),
+		(*Operation_NoteRisk)(nil),
 	}
-	file_state_statepb_state_proto_msgTypes[181].OneofWrappers = []any{
+	file_state_statepb_state_proto_msgTypes[183].OneofWrappers = []any{
 		(*Session_Token)(nil),
 		(*Session_User)(nil),
 	}
@@ -21446,7 +21607,7 @@ func file_state_statepb_state_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   226,
+			NumMessages:   228,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
