@@ -274,6 +274,9 @@ var asked = []struct {
 	{id: "list-filter-versions", method: "GET", path: "/v1/filters/one/versions"},
 	{id: "get-filter-version", method: "GET", path: "/v1/filters/one/versions/1"},
 	{id: "get-filter-source", method: "GET", path: "/v1/filters/one/versions/1/source"},
+	{id: "try-filter", method: "POST", path: "/v1/filters/one/try", body: `{"source":"name: one\nrules: [{when: visit.bot, then: deny}]\n",` +
+		`"log":"eyJ0aW1lIjoiMjAyNi0xMC0wMVQxMDowMDowMFoiLCJwYXRoIjoiL2EifQ=="}`},
+	{id: "get-guard", method: "GET", path: "/v1/guard"},
 	{id: "get-chain", method: "GET", path: "/v1/chain"},
 
 	{id: "get-click-totals", method: "GET", path: "/v1/stats/totals"},

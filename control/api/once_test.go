@@ -71,6 +71,7 @@ var once = []struct{ id, method, path, body string }{
 	{"promote-filter", "POST", "/v1/filters/one/promote", ""},
 	{"rollback-filter", "POST", "/v1/filters/one/rollback", ""},
 	{"delete-filter", "DELETE", "/v1/filters/one", ""},
+	{"put-guard", "PUT", "/v1/guard", `{"strict":true}`},
 	{"put-chain", "PUT", "/v1/chain", `{"filters":["platform"]}`},
 	{"create-live-code", "POST", "/v1/live-codes", `{"slug":"live","kind":"paid","slots":[{"name":"a"}],"fallback":{"url":"https://example.org/"}}`},
 	{"renew-live-pass-key", "POST", "/v1/live-codes/go.example.com/live/pass-key", ""},
@@ -118,7 +119,7 @@ var notOnce = map[string]string{
 	"redeliver-delivery": "needs a delivery",
 	"begin-example":      "changes nothing here", "end-example": "is idempotent",
 	"explain-link": "changes nothing", "look-up-destination": "changes nothing", "sign-explain-header": "changes nothing", "link-qr-logo": "changes nothing", "link-qr-placements": "changes nothing", "decode-qr": "changes nothing",
-	"check-filter": "changes nothing", "read-live-slot-code": "changes nothing",
+	"check-filter": "changes nothing", "try-filter": "changes nothing", "read-live-slot-code": "changes nothing",
 	"create-live-pass": "changes nothing", "renew-live-links": "only revokes links again",
 	"sign-live-slot": "changes nothing", "undo-live-slot-code": "requires If-Match",
 }

@@ -198,6 +198,7 @@ var scopeOf = map[string]need{
 	"push-filter":          pushFilters,
 	"delete-filter":        pushFilters,
 	"check-filter":         pushFilters,
+	"try-filter":           pushFilters,
 	"promote-filter":       pushFilters,
 	"rollback-filter":      pushFilters,
 	"list-filters":         pushFilters,
@@ -209,6 +210,8 @@ var scopeOf = map[string]need{
 	"get-filter-history":   pushFilters,
 	"get-chain":            pushFilters,
 	"put-chain":            pushFilters,
+	"get-guard":            pushFilters,
+	"put-guard":            administer,
 
 	"list-fleet":  readFleet,
 	"watch-fleet": readFleet,

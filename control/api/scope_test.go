@@ -201,6 +201,9 @@ var rights = map[string]right{
 	"diff-filter":          {"filters:push", "no"},
 	"get-filter-history":   {"filters:push", "no"},
 	"get-chain":            {"filters:push", "no"},
+	"try-filter":           {"filters:push", "no"},
+	"get-guard":            {"filters:push", "no"},
+	"put-guard":            {"admin", "no"},
 	"put-chain":            {"filters:push", "no"},
 
 	"check-domain":       {"admin", "no"},

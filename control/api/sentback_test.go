@@ -21,6 +21,7 @@ var objects = []struct{ path, method, make, body, change string }{
 	{"/v1/campaigns/{name}/recipients", "PUT", "/v1/campaigns/spring/recipients", `{}`, `{"webhooks":[]}`},
 	{"/v1/partners/{name}", "PUT", "/v1/partners/li", `{"title":"Li","share":12.5,"payout":"IBAN 1"}`, `{"hold":7}`},
 	{"/v1/platforms/{id}", "PUT", "/v1/platforms/mine", `{"zh":"我的","en":"Mine","kind":"app","order":900,"match":["Mine/",{"all":["Mine","Phone"]}]}`, `{"en":"Yours"}`},
+	{"/v1/guard", "PUT", "/v1/guard", `{"strict":true}`, `{"strict":false}`},
 	{"/v1/chain", "PUT", "/v1/chain", `{"filters":["platform"]}`, `{"filters":["platform","one"]}`},
 	{"/v1/acme", "PUT", "/v1/acme", `{"email":"me@example.com","terms_agreed":true}`, `{"email":"you@example.com"}`},
 	{"/v1/certificates/{name}", "PUT", "/v1/certificates/go.example.com", `{}`, `{"challenge":"http-01"}`},

@@ -41,7 +41,6 @@ func TestSurprisingVersion(t *testing.T) {
 		wechat := uint8(n.do("GET", "/v1/platforms/wechat", "").get("number").(float64))
 		e := n.connect("e")
 		e.sampled(t, wechat, 200, 41)
-		const unconfirmed = `"type":"urn:suodi:problem:needs-confirmation"`
 		// Hiding the forecast hides no surprise.
 		for _, query := range []string{"", "&forecast=0", "&confirm=y"} {
 			n.push("x?promote=all"+query, ruleSet("x", "wechat")).problem(409, "41 of the last 200 visits by people", "filter's name", unconfirmed, `"diverted":41`, `"diverts":41`)

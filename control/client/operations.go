@@ -942,6 +942,14 @@ type EditListRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the list's current ETag.
 	IfMatch string
 	Change  Change
@@ -950,7 +958,7 @@ type EditListRequest struct {
 
 // EditList is PATCH /v1/lists/{name}: add or remove entries in a named list.
 func (c *Client) EditList(ctx context.Context, r EditListRequest) (*SavedList, *Response, error) {
-	return fetch[SavedList](ctx, c, Call{Method: http.MethodPatch, Path: "/v1/lists/" + url.PathEscape(r.Name), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[SavedList](ctx, c, Call{Method: http.MethodPatch, Path: "/v1/lists/" + url.PathEscape(r.Name), Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
 // EndExample is DELETE /v1/example: delete the example.
@@ -1483,6 +1491,11 @@ type GetFilterVersionRequest struct {
 // filter.
 func (c *Client) GetFilterVersion(ctx context.Context, r GetFilterVersionRequest) (*FilterVersion, *Response, error) {
 	return fetch[FilterVersion](ctx, c, Call{Method: http.MethodGet, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/versions/" + strconv.Itoa(r.Version)})
+}
+
+// GetGuard is GET /v1/guard: show whether risky changes of rules must be confirmed.
+func (c *Client) GetGuard(ctx context.Context) (*GuardSettings, *Response, error) {
+	return fetch[GuardSettings](ctx, c, Call{Method: http.MethodGet, Path: "/v1/guard"})
 }
 
 // GetImportRequest holds the parameters of GetImport.
@@ -2904,6 +2917,14 @@ type PromoteFilterRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the filter's current ETag.
 	IfMatch string
 	Change  Change
@@ -2913,7 +2934,7 @@ type PromoteFilterRequest struct {
 // PromoteFilter is POST /v1/filters/{name}/promote: activate the staged version or
 // start it as a canary, or activate a running canary.
 func (c *Client) PromoteFilter(ctx context.Context, r PromoteFilterRequest) (*Filter, *Response, error) {
-	return fetch[Filter](ctx, c, Call{Method: http.MethodPost, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/promote", IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[Filter](ctx, c, Call{Method: http.MethodPost, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/promote", Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
 // PurgeLinkRequest holds the parameters of PurgeLink.
@@ -2973,6 +2994,14 @@ type PushFilterRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the filter's current ETag.
 	IfMatch string
 	// all: also activate it everywhere; canary: also run it on a share of visits. One of
@@ -2985,9 +3014,6 @@ type PushFilterRequest struct {
 	// activated, unless it is bound by name, was removed from the chain, or no was set
 	// before. One of no, yes.
 	Chain string `query:"chain"`
-	// With promote: the filter's name, to activate it for everybody even though it refuses
-	// or diverts many visitors.
-	Confirm string `query:"confirm"`
 	// Whether to report how it would have changed the outcome of recent visits. Default: if
 	// an edge can supply visits; 1: always, with the reason if it is unavailable; 0: never.
 	// One of 0, 1.
@@ -3125,6 +3151,14 @@ type PutChainRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the chain's current ETag.
 	IfMatch string
 	Change  Change
@@ -3133,7 +3167,7 @@ type PutChainRequest struct {
 
 // PutChain is PUT /v1/chain: set which filters run, their order and their parameters.
 func (c *Client) PutChain(ctx context.Context, r PutChainRequest) (*Chain, *Response, error) {
-	return fetch[Chain](ctx, c, Call{Method: http.MethodPut, Path: "/v1/chain", IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[Chain](ctx, c, Call{Method: http.MethodPut, Path: "/v1/chain", Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
 // PutDomainFileRequest holds the parameters of PutDomainFile.
@@ -3162,6 +3196,14 @@ type PutDomainRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the domain's current ETag.
 	IfMatch string
 	Change  Change
@@ -3171,7 +3213,21 @@ type PutDomainRequest struct {
 // PutDomain is PUT /v1/domains/{domain}: register a domain, or replace all its
 // settings.
 func (c *Client) PutDomain(ctx context.Context, r PutDomainRequest) (*Domain, *Response, error) {
-	return fetch[Domain](ctx, c, Call{Method: http.MethodPut, Path: "/v1/domains/" + url.PathEscape(string(r.Domain)), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[Domain](ctx, c, Call{Method: http.MethodPut, Path: "/v1/domains/" + url.PathEscape(string(r.Domain)), Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+}
+
+// PutGuardRequest holds the parameters of PutGuard.
+type PutGuardRequest struct {
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+	Body        GuardSettings
+}
+
+// PutGuard is PUT /v1/guard: set whether risky changes of rules must be confirmed.
+func (c *Client) PutGuard(ctx context.Context, r PutGuardRequest) (*GuardSettings, *Response, error) {
+	return fetch[GuardSettings](ctx, c, Call{Method: http.MethodPut, Path: "/v1/guard", Change: r.Change, Body: r.Body})
 }
 
 // PutListRequest holds the parameters of PutList.
@@ -3181,10 +3237,18 @@ type PutListRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the list's current ETag.
 	IfMatch string
 	// Kind of the entries; default: the list's current kind or, for a new list, the kind
-	// that fits most lines. One of hosts, networks, words, slugs.
+	// that fits most lines. One of hosts, networks, words, slugs, parts.
 	Kind string `query:"kind"`
 	// Address to fetch the list from regularly, which can be on the nodes' own network. The
 	// body can then be empty.
@@ -3298,6 +3362,14 @@ type PutPlatformRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the platform's current ETag.
 	IfMatch string
 	Change  Change
@@ -3306,7 +3378,7 @@ type PutPlatformRequest struct {
 
 // PutPlatform is PUT /v1/platforms/{id}: add a platform, or replace all its fields.
 func (c *Client) PutPlatform(ctx context.Context, r PutPlatformRequest) (*Platform, *Response, error) {
-	return fetch[Platform](ctx, c, Call{Method: http.MethodPut, Path: "/v1/platforms/" + url.PathEscape(r.ID), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[Platform](ctx, c, Call{Method: http.MethodPut, Path: "/v1/platforms/" + url.PathEscape(r.ID), Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
 // PutProviderRequest holds the parameters of PutProvider.
@@ -3862,6 +3934,19 @@ func (c *Client) TransferLeadership(ctx context.Context, r TransferLeadershipReq
 	return fetch[ClusterStatus](ctx, c, Call{Method: http.MethodPost, Path: "/v1/cluster/leader", Body: r.Body, Once: true, NoKey: true})
 }
 
+// TryFilterRequest holds the parameters of TryFilter.
+type TryFilterRequest struct {
+	// The filter's name.
+	Name string
+	Body TryFields
+}
+
+// TryFilter is POST /v1/filters/{name}/try: run an access log through the active
+// version and a new rule set, and report which answers change. Nothing is stored.
+func (c *Client) TryFilter(ctx context.Context, r TryFilterRequest) (*ReplayReport, *Response, error) {
+	return fetch[ReplayReport](ctx, c, Call{Method: http.MethodPost, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/try", Body: r.Body, Safe: true})
+}
+
 // UndoConversionImportRequest holds the parameters of UndoConversionImport.
 type UndoConversionImportRequest struct {
 	// Id of the import.
@@ -3924,6 +4009,14 @@ type UndoListRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Number of the oldest change to undo, together with all later changes; default: the
 	// last change. Undoing twice restores the current entries.
 	From   int `query:"from"`
@@ -3982,6 +4075,14 @@ type UpdateDomainRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the domain's current ETag.
 	IfMatch string
 	Change  Change
@@ -3990,7 +4091,7 @@ type UpdateDomainRequest struct {
 
 // UpdateDomain is PATCH /v1/domains/{domain}: change some settings of a domain.
 func (c *Client) UpdateDomain(ctx context.Context, r UpdateDomainRequest) (*Domain, *Response, error) {
-	return fetch[Domain](ctx, c, Call{Method: http.MethodPatch, Path: "/v1/domains/" + url.PathEscape(string(r.Domain)), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[Domain](ctx, c, Call{Method: http.MethodPatch, Path: "/v1/domains/" + url.PathEscape(string(r.Domain)), Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
 // UpdateLinkRequest holds the parameters of UpdateLink.
@@ -4057,6 +4158,14 @@ type UpdatePlatformRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the platform's current ETag.
 	IfMatch string
 	Change  Change
@@ -4065,7 +4174,7 @@ type UpdatePlatformRequest struct {
 
 // UpdatePlatform is PATCH /v1/platforms/{id}: change some fields of a platform.
 func (c *Client) UpdatePlatform(ctx context.Context, r UpdatePlatformRequest) (*Platform, *Response, error) {
-	return fetch[Platform](ctx, c, Call{Method: http.MethodPatch, Path: "/v1/platforms/" + url.PathEscape(r.ID), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+	return fetch[Platform](ctx, c, Call{Method: http.MethodPatch, Path: "/v1/platforms/" + url.PathEscape(r.ID), Query: query(r), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
 // UpdateTemplateRequest holds the parameters of UpdateTemplate.

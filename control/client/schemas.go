@@ -70,6 +70,15 @@ type Affected struct {
 	Who string `json:"who"`
 }
 
+type Answer struct {
+	// Query that is added to the link's own destination.
+	Added string `json:"added,omitempty"`
+	// Headers that are added.
+	Headers map[string]string `json:"headers,omitempty"`
+	// HTTP status; absent: the usual one.
+	Status int `json:"status,omitempty"`
+}
+
 type Applicant struct {
 	// Their e-mail address there.
 	Address string `json:"address,omitempty"`
@@ -1478,6 +1487,9 @@ type Filter struct {
 	Edges []FilterOnEdge `json:"edges"`
 	// After a push: how the version would have changed the outcome of recent visits.
 	Forecast *Forecast `json:"forecast,omitempty"`
+	// The last canary, if it was halted and no other version has been tried or activated
+	// since.
+	Halted *Halted `json:"halted,omitempty"`
 	// Previously active versions that rollback can return to, oldest first.
 	History []int  `json:"history"`
 	Name    string `json:"name"`
@@ -1493,7 +1505,8 @@ type Filter struct {
 	Revision string `json:"revision"`
 	// Number of the version that promote activates; 0: none.
 	Staged int `json:"staged"`
-	// After a push: conditions that are never or always true, with their locations.
+	// After a push: likely slips, with their locations. After a push or promotion that was
+	// not confirmed, at the location visits: how it would refuse or divert many people.
 	Warnings []FieldError `json:"warnings,omitempty"`
 }
 
@@ -1729,6 +1742,12 @@ type GroupRole struct {
 	Template string `json:"template,omitempty"`
 }
 
+type GuardSettings struct {
+	// true: every such change must be confirmed, as if its request had strict=true. false:
+	// it is made with warnings, and raises the event rules.risky_change.
+	Strict bool `json:"strict"`
+}
+
 type GuestDomain struct {
 	// Beginning of its short links.
 	BaseURL string `json:"base_url"`
@@ -1763,6 +1782,12 @@ type GuestPlatform struct {
 	Kind string `json:"kind"`
 	// Chinese name.
 	Zh string `json:"zh"`
+}
+
+type Halted struct {
+	At      time.Time `json:"at"`
+	Reason  string    `json:"reason"`
+	Version int       `json:"version"`
 }
 
 type HeldUp struct {
@@ -2479,8 +2504,8 @@ type List struct {
 	Digest string `json:"digest,omitempty"`
 	// Number of entries.
 	Entries int `json:"entries"`
-	// Kind of its entries. A host includes its subdomains. One of hosts, networks, words,
-	// slugs.
+	// Kind of its entries. A host includes its subdomains; a part is found anywhere in a
+	// text, whatever its case. One of hosts, networks, words, slugs, parts.
 	Kind string `json:"kind"`
 	// Number of minutes between fetches.
 	Minutes int `json:"minutes,omitempty"`
@@ -3837,8 +3862,8 @@ type PutWebhookInput struct {
 	// Types of events: link.created, link.updated, link.banned, link.expired, link.deleted,
 	// link.restored, link.quota_reached, link.dead, link.first_click, live.due,
 	// live.unreachable, week.today, campaign.report, campaign.off_course, app_silent,
-	// clicks; default: all but clicks, which are sent once a second. With none alone, it
-	// gets only the reports of the campaigns that choose it.
+	// rules.risky_change, clicks; default: all but clicks, which are sent once a second.
+	// With none alone, it gets only the reports of the campaigns that choose it.
 	Events []string `json:"events,omitempty"`
 	// Message format; default generic. One of generic, wecom, dingtalk, feishu, slack,
 	// mail.
@@ -3975,6 +4000,70 @@ type Refunds struct {
 	Partial int `json:"partial"`
 	// How much was refunded, by currency.
 	Values []Value `json:"values"`
+}
+
+type ReplayCount struct {
+	Lines int    `json:"lines"`
+	Name  string `json:"name"`
+}
+
+type ReplayExample struct {
+	After  string    `json:"after"`
+	At     time.Time `json:"at"`
+	Before string    `json:"before"`
+	// Number of its line in the log.
+	Line int `json:"line"`
+	// Host and path.
+	Link     string `json:"link"`
+	Platform string `json:"platform"`
+	// Number of the new version's rule that decides, from 1; absent: none does.
+	Rule      int    `json:"rule,omitempty"`
+	UserAgent string `json:"user_agent"`
+}
+
+type ReplayReport struct {
+	// Those by what changes, such as pass→deny; most frequent first.
+	ByAnswer []ReplayCount `json:"by_answer"`
+	// Those by the visitor's platform; the ten most frequent.
+	ByApp []ReplayCount `json:"by_app"`
+	// Those by host and path; the ten most frequent among the first 100,000 that occur.
+	ByLink []ReplayCount `json:"by_link"`
+	// Requests that would be answered differently.
+	Changed int `json:"changed"`
+	// Up to ten of them, each with another rule, change or platform.
+	Examples []ReplayExample `json:"examples"`
+	// Number of the first of those.
+	FirstSkipped int `json:"first_skipped,omitempty"`
+	// Time of the earliest request.
+	From time.Time `json:"from"`
+	// Facts that a version reads and the log lacks, or has only in part. They were taken as
+	// empty, so decisions by them may be wrong.
+	Lacking []string `json:"lacking"`
+	// Requests in the log.
+	Lines int `json:"lines"`
+	// The rules of the new version, in order; none for a module.
+	Rules []ReplayRule `json:"rules"`
+	// Lines that are no requests in a known format.
+	Skipped int `json:"skipped"`
+	// Time of the latest request.
+	To time.Time `json:"to"`
+	// Visits that they stand for: more than lines if an edge logged only a sample, in which
+	// case limits are reached too late.
+	Visits int `json:"visits"`
+}
+
+type ReplayRule struct {
+	// How many of those the version in force answers differently.
+	Changed int `json:"changed"`
+	// Requests whose answer it decided.
+	Decided int `json:"decided"`
+	// Units of fuel that it takes on its own, on average over a sample of the requests that
+	// reach it; absent: none does.
+	Fuel int `json:"fuel,omitempty"`
+	// Line of the rule set where it begins.
+	Line int `json:"line,omitempty"`
+	// The rule's name, or the beginning of its condition.
+	Name string `json:"name"`
 }
 
 type Report struct {
@@ -4141,8 +4230,8 @@ type SavedList struct {
 	Digest string `json:"digest,omitempty"`
 	// Number of entries.
 	Entries int `json:"entries"`
-	// Kind of its entries. A host includes its subdomains. One of hosts, networks, words,
-	// slugs.
+	// Kind of its entries. A host includes its subdomains; a part is found anywhere in a
+	// text, whatever its case. One of hosts, networks, words, slugs, parts.
 	Kind string `json:"kind"`
 	// Number of minutes between fetches.
 	Minutes int `json:"minutes,omitempty"`
@@ -4636,6 +4725,8 @@ type TrashedLink struct {
 type Trial struct {
 	// What it decides. One of pass, allow, deny, guide, route.
 	Action string `json:"action"`
+	// What else the rule says about the answer.
+	Answer *Answer `json:"answer,omitempty"`
 	// Whether a condition could not be evaluated before the decision.
 	Erred bool `json:"erred,omitempty"`
 	// Why it failed; its fail mode determines the action.
@@ -4671,6 +4762,14 @@ type TriedVisit struct {
 	RequestedWith *string `json:"requested_with,omitempty"`
 	Slug          *string `json:"slug,omitempty"`
 	UserAgent     *string `json:"user_agent,omitempty"`
+}
+
+type TryFields struct {
+	// An edge's access log, or one of nginx or Apache in the combined format; it may be
+	// gzipped. At most 8 MiB, in base64.
+	Log string `json:"log"`
+	// The rule set, as it would be pushed.
+	Source string `json:"source"`
 }
 
 type Twin struct {

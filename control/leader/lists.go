@@ -8,15 +8,21 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"strings"
 	"time"
 
+	"suodi/control/api/chinese"
 	"suodi/control/cluster"
 	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/filters/namedlist"
+	"suodi/control/feature/filters/risk"
+	"suodi/control/feature/filters/staging"
 	"suodi/control/feature/transfer/exchange"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/list"
 	"suodi/control/protocol/safety"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
@@ -33,6 +39,7 @@ type listFetcher struct {
 	node   *cluster.Node
 	client *http.Client
 	logger *slog.Logger
+	risks  *risk.Assessor
 	tried  map[string]listTry // by name
 }
 
@@ -53,6 +60,7 @@ func newListFetcher(config Config) *listFetcher {
 	})
 	return &listFetcher{
 		node: config.Node, client: &http.Client{Transport: transport, Timeout: time.Minute}, logger: config.Logger.With("part", "lists"), tried: map[string]listTry{},
+		risks: &risk.Assessor{Stage: &staging.Stage{Backend: config.Node}, Catalog: catalog.NewCache(), Now: config.Node.Now},
 	}
 }
 
@@ -88,35 +96,82 @@ func (f *listFetcher) fetchDue(ctx context.Context) error {
 // update fetches a list, and notes why if that fails. found: there were entries.
 func (f *listFetcher) update(ctx context.Context, l state.Blocklist) (found bool, err error) {
 	entries, problem := f.fetch(ctx, l)
+	found = entries != nil
+	fetched, err := f.assess(ctx, l, entries)
+	if err != nil {
+		return false, err
+	}
+	if fetched.isHeldBack {
+		problem = "the new entries are held back; " + fetched.risks
+	}
 	expected := feed.FromRevision(l.Revision)
 	if problem != l.GetProblem() {
 		l.Problem = problem
-		result, err := f.node.Propose(ctx, &statepb.Command{Actor: system, Operations: []*statepb.Operation{{
-			Operation: &statepb.Operation_EditBlocklist{EditBlocklist: &statepb.EditBlocklist{List: l.Blocklist, Expected: expected}},
-		}}})
-		if err == nil {
-			err = state.Refused(result.GetOutcomes()[0])
-		}
+		edit := &statepb.EditBlocklist{List: l.Blocklist, Expected: expected}
+		outcome, err := f.propose(ctx, &statepb.Operation{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: edit}})
 		if err != nil {
 			return false, err
 		}
-		expected = result.GetOutcomes()[0].GetRevision()
+		expected = outcome.GetRevision()
 	}
-	if entries == nil {
-		return false, nil
+	if !fetched.differs || fetched.isHeldBack {
+		return found, nil
 	}
-	var same bool
-	if err := f.node.ReadLocal(ctx, func(r raftstore.Reader) error {
-		stored, err := state.GetWholeBlocklist(r, l.GetName())
-		same = stored == nil || stored.Digest == entries.Digest() // or deleted meanwhile
-		return err
-	}); err != nil || same {
-		return true, err
-	}
-	if _, err = blocklist.Replace(ctx, f.node, blocklist.Replacement{Put: &statepb.PutBlocklist{List: l.Blocklist, Expected: expected}, Entries: entries, Actor: system}); err != nil {
+	put := &statepb.PutBlocklist{List: l.Blocklist, Expected: expected}
+	if _, err = blocklist.Replace(ctx, f.node, blocklist.Replacement{Put: put, Entries: entries, Actor: system}); err != nil {
 		return false, err // it is tried again soon
 	}
-	return true, nil
+	if fetched.risks != "" {
+		translated, _ := chinese.Translate(fetched.risks)
+		_, err = f.propose(ctx, fetched.change.Note(fetched.risks, translated))
+	}
+	return true, err
+}
+
+func (f *listFetcher) propose(ctx context.Context, operation *statepb.Operation) (*statepb.Outcome, error) {
+	result, err := f.node.Propose(ctx, &statepb.Command{Actor: system, Operations: []*statepb.Operation{operation}})
+	if err != nil {
+		return nil, err
+	}
+	return result.GetOutcomes()[0], state.Refused(result.GetOutcomes()[0])
+}
+
+// fetchedList is what the entries that were fetched for a list mean.
+type fetchedList struct {
+	differs bool
+	change  risk.Change
+	// risks says how they would harm many visitors. Nobody is there to confirm them, so a strict guard holds them back.
+	risks      string
+	isHeldBack bool
+}
+
+func (f *listFetcher) assess(ctx context.Context, l state.Blocklist, entries *safety.List) (fetched fetchedList, err error) {
+	if entries == nil {
+		return fetched, nil
+	}
+	name := strings.TrimPrefix(l.GetName(), state.ListName(""))
+	var users map[string][]string
+	var isStrict bool
+	err = f.node.ReadLocal(ctx, func(r raftstore.Reader) error {
+		stored, err := state.GetWholeBlocklist(r, l.GetName())
+		if err != nil {
+			return err
+		}
+		fetched.differs = stored != nil && stored.Digest != entries.Digest() // It may have been deleted meanwhile.
+		if users, err = namedlist.Users(r); err != nil {
+			return err
+		}
+		isStrict, err = state.IsGuardStrict(r)
+		return err
+	})
+	if err != nil || !fetched.differs || len(users[name]) == 0 {
+		return fetched, err
+	}
+	fetched.change = risk.Change{Kind: "list", Name: name, Make: risk.Replacing(&statepb.PutBlocklist{List: l.Blocklist}, entries)}
+	findings, err := f.risks.Assess(ctx, fetched.change)
+	fetched.risks = risk.Join(findings)
+	fetched.isHeldBack = isStrict && len(findings) > 0
+	return fetched, err
 }
 
 // fetch returns the entries at a list's address, nil if there are none, and what is wrong. That does not

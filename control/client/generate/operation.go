@@ -17,7 +17,8 @@ var once = map[string]bool{
 
 // safe are operations that change nothing although their method is not GET.
 var safe = map[string]bool{
-	"begin-passkey": true, "begin-passkey-session": true, "check-filter": true, "create-live-pass": true, "decode-qr": true, "explain-link": true, "link-qr-logo": true, "link-qr-placements": true,
+	"begin-passkey": true, "begin-passkey-session": true, "check-filter": true, "try-filter": true,
+	"create-live-pass": true, "decode-qr": true, "explain-link": true, "link-qr-logo": true, "link-qr-placements": true,
 	"read-invitation": true, "read-live-slot-code": true, "sign-explain-header": true, "sign-live-slot": true,
 }
 

@@ -7,7 +7,12 @@ import (
 	"slices"
 	_ "time/tzdata" // Domains name time zones, which the machine may not know.
 
+	"google.golang.org/protobuf/proto"
+
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
+	"suodi/control/feature/filters/risk"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
@@ -18,6 +23,7 @@ type domainBody struct {
 	Name string `json:"name" doc:"Host, in lower case, without a port."`
 	DomainFields
 	Revision link.Revision `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
+	caution.Warned
 }
 
 func showDomain(view *catalog.View, name link.Domain) domainBody {
@@ -99,6 +105,7 @@ func (s *Service) getDomain(ctx context.Context, in *DomainPath) (*domainOutput,
 type putDomainInput struct {
 	DomainPath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the domain's current ETag."`
 	Body    DomainFields
 	RawBody []byte
@@ -107,6 +114,7 @@ type putDomainInput struct {
 type patchDomainInput struct {
 	DomainPath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the domain's current ETag."`
 	Body    endpoint.Patch[DomainFields]
 	RawBody []byte
@@ -118,7 +126,8 @@ func (s *Service) patchDomain(ctx context.Context, in *patchDomainInput) (*domai
 	get := func() (*domainOutput, error) { return s.getDomain(ctx, &in.DomainPath) }
 	settings := func(domain *domainBody) DomainFields { return domain.DomainFields }
 	put := func(fields DomainFields, ifMatch string) (*domainOutput, error) {
-		return s.storeDomain(ctx, request, &putDomainInput{DomainPath: in.DomainPath, IfMatch: ifMatch, Body: fields})
+		whole := &putDomainInput{DomainPath: in.DomainPath, Input: in.Input, IfMatch: ifMatch, Body: fields}
+		return s.storeDomain(ctx, request, whole)
 	}
 	return endpoint.PatchObject(request, in.IfMatch, in.Body, get, settings, put, in.RawBody, "name")
 }
@@ -162,6 +171,13 @@ func (s *Service) storeDomain(
 	}
 	put := &statepb.PutDomain{Domain: fields.stored(name), Expected: expected}
 	op := &statepb.Operation{Operation: &statepb.Operation_PutDomain{PutDomain: put}}
+	check := s.guard.For(in.Input)
+	if !slices.EqualFunc(put.GetDomain().GetFilters(), checker.Domains[name].GetFilters(), isSameBinding) {
+		change := risk.Change{Kind: "domain", Name: string(name), Domain: name, Make: risk.By(op)}
+		if err := check.Assess(ctx, change); err != nil {
+			return nil, err
+		}
+	}
 	_, result, err := s.Change(ctx, request, op)
 	if err != nil {
 		return nil, err
@@ -170,5 +186,8 @@ func (s *Service) storeDomain(
 	if err != nil {
 		return nil, err
 	}
+	body.Warned = check.Finish(ctx)
 	return endpoint.Answer(result, body), nil
 }
+
+func isSameBinding(a, b *feedpb.FilterBinding) bool { return proto.Equal(a, b) }

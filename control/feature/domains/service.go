@@ -8,16 +8,19 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/domains/domainfile"
+	"suodi/control/feature/filters/caution"
 )
 
 // Service answers the feature's requests.
 type Service struct {
 	*endpoint.Core
+
+	guard *caution.Guard
 }
 
 // New returns the feature for one node.
-func New(core *endpoint.Core) *Service {
-	return &Service{Core: core}
+func New(core *endpoint.Core, guard *caution.Guard) *Service {
+	return &Service{Core: core, guard: guard}
 }
 
 // Register adds the feature's operations to the API.

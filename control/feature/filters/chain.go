@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
+	"suodi/control/feature/filters/risk"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -27,12 +29,14 @@ type ChainFields struct {
 type chainBody struct {
 	ChainFields
 	Revision link.Revision `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
+	caution.Warned
 }
 
 type chainOutput = endpoint.Output[chainBody]
 
 type putChainInput struct {
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the chain's current ETag."`
 	Body    ChainFields
 	RawBody []byte
@@ -82,13 +86,16 @@ func (s *Service) putChain(ctx context.Context, in *putChainInput) (*chainOutput
 		return nil, err
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/chain", in.IfMatch, string(in.RawBody))
+	check := s.Guard.For(in.Input)
 	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
 		put, err := endpoint.Latest(ctx, s.Core, in.Body.change)
 		if err != nil {
 			return nil, err
 		}
 		put.Expected = cmp.Or(expected, put.Expected)
-		return []*statepb.Operation{{Operation: &statepb.Operation_PutChain{PutChain: put}}}, nil
+		operation := &statepb.Operation{Operation: &statepb.Operation_PutChain{PutChain: put}}
+		change := risk.Change{Kind: "chain", Name: "chain", Make: risk.By(operation)}
+		return []*statepb.Operation{operation}, check.Assess(ctx, change)
 	})
 	if err != nil {
 		return nil, err
@@ -98,6 +105,7 @@ func (s *Service) putChain(ctx context.Context, in *putChainInput) (*chainOutput
 	}
 	result := s.Finish(ctx, request, feed.ToRevision(outcome.GetRevision()))
 	body, err := endpoint.Latest(ctx, s.Core, showChain)
+	body.Warned = check.Finish(ctx)
 	return endpoint.Answer(result, body), err
 }
 

@@ -31,6 +31,7 @@ type filterBody struct {
 	Current  int                  `json:"current" doc:"Number of the active version; 0: none."`
 	Staged   int                  `json:"staged" doc:"Number of the version that promote activates; 0: none."`
 	Canary   *canaryBody          `json:"canary,omitempty" doc:"The version that runs on some visits; absent: none."`
+	Halted   *haltedBody          `json:"halted,omitempty" doc:"The last canary, if it was halted and no other version has been tried or activated since."`
 	History  []int                `json:"history" doc:"Previously active versions that rollback can return to, oldest first."`
 	Chain    int                  `json:"chain" doc:"Position in the chain, from 1; 0: not in the chain."`
 	Bound    boundBody            `json:"bound" doc:"Links and domains that bind it by name."`
@@ -39,7 +40,7 @@ type filterBody struct {
 	Revision link.Revision        `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
 	Edges    []filterOnEdge       `json:"edges" doc:"Status of each version on each connected edge."`
 	Forecast *rollout.Forecast    `json:"forecast,omitempty" doc:"After a push: how the version would have changed the outcome of recent visits."`
-	Warnings []*huma.ErrorDetail  `json:"warnings,omitempty" doc:"After a push: conditions that are never or always true, with their locations."`
+	Warnings []*huma.ErrorDetail  `json:"warnings,omitempty" doc:"After a push: likely slips, with their locations. After a push or promotion that was not confirmed, at the location visits: how it would refuse or divert many people."`
 }
 
 type canaryBody struct {
@@ -47,6 +48,12 @@ type canaryBody struct {
 	Version   int       `json:"version"`
 	StartedAt time.Time `json:"started_at" doc:"When it was started, or its share of visits last changed."`
 	StartedBy string    `json:"started_by" doc:"Id of the token that started it."`
+}
+
+type haltedBody struct {
+	Version int       `json:"version"`
+	Reason  string    `json:"reason"`
+	At      time.Time `json:"at"`
 }
 
 type boundBody struct {
@@ -159,6 +166,7 @@ func (s *Service) readFilter(ctx context.Context, name string) (filterBody, erro
 		if err == nil && body.Note == "" {
 			body.Note, err = catalog.Mismatches(r, filter, chain)
 		}
+		body.translate(ctx)
 		return body, err
 	})
 }
@@ -180,6 +188,7 @@ func (s *Service) listFilters(ctx context.Context, _ *struct{}) (*listFiltersOut
 			if err != nil {
 				return err
 			}
+			body.translate(ctx)
 			out.Body.Filters = append(out.Body.Filters, body)
 		}
 		return nil
@@ -197,6 +206,10 @@ func (s *Service) showFilter(r raftstore.Reader, filter state.Filter, chain stat
 	if err != nil {
 		return filterBody{}, err
 	}
+	halt, err := state.LastHalt(r, name)
+	if err != nil {
+		return filterBody{}, err
+	}
 	isItsPlace := func(place *statepb.Place) bool { return place.GetFilter() == name }
 	body := filterBody{
 		Name:     name,
@@ -204,6 +217,7 @@ func (s *Service) showFilter(r raftstore.Reader, filter state.Filter, chain stat
 		Current:  int(filter.GetCurrent()),
 		Staged:   int(filter.GetStaged()),
 		Canary:   showCanary(filter.GetCanary()),
+		Halted:   showHalt(halt),
 		History:  []int{},
 		Chain:    slices.IndexFunc(chain.GetPlaces(), isItsPlace) + 1,
 		Bound:    boundBody{Links: bound.Links, Domains: append([]string{}, bound.Domains...)},
@@ -225,6 +239,23 @@ func (s *Service) showFilter(r raftstore.Reader, filter state.Filter, chain stat
 		body.Edges = append(body.Edges, onEdge(edge, name)...)
 	}
 	return body, nil
+}
+
+// translate puts the sentences into the reader's language.
+func (f *filterBody) translate(ctx context.Context) {
+	if f.Note != "" {
+		f.Note = endpoint.ToReader(ctx, f.Note)
+	}
+	if f.Halted != nil {
+		f.Halted.Reason = endpoint.ToReader(ctx, f.Halted.Reason)
+	}
+}
+
+func showHalt(halt *state.Halt) *haltedBody {
+	if halt == nil {
+		return nil
+	}
+	return &haltedBody{Version: int(halt.GetVersion()), Reason: halt.GetReason(), At: endpoint.Time(halt.GetAt())}
 }
 
 func showCanary(canary *statepb.Canary) *canaryBody {

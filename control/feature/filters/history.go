@@ -65,7 +65,7 @@ func (s *Service) getHistory(ctx context.Context, in *FilterPath) (*historyOutpu
 				What:     eventNames[event.GetWhat()],
 				Version:  int(event.GetVersion()),
 				Previous: int(event.GetPrevious()),
-				Reason:   event.GetReason(),
+				Reason:   endpoint.ToReader(ctx, event.GetReason()),
 				Canary:   showTrial(event.GetTrial()),
 			})
 		}

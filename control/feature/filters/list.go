@@ -19,7 +19,7 @@ import (
 // ListBody is a named list as the API returns it.
 type ListBody struct {
 	Name    string   `json:"name" doc:"Name of the list. Rules refer to it as lists.NAME."`
-	Kind    string   `json:"kind" enum:"hosts,networks,words,slugs" doc:"Kind of its entries. A host includes its subdomains."`
+	Kind    string   `json:"kind" enum:"hosts,networks,words,slugs,parts" doc:"Kind of its entries. A host includes its subdomains; a part is found anywhere in a text, whatever its case."`
 	Entries uint64   `json:"entries" doc:"Number of entries."`
 	URL     string   `json:"url,omitempty" doc:"Address that it is fetched from."`
 	Minutes int      `json:"minutes,omitempty" doc:"Number of minutes between fetches."`

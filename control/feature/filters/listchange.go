@@ -12,7 +12,9 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/namedlist"
+	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/transfer"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
@@ -28,13 +30,15 @@ type savedList struct {
 	ListBody
 	Skipped int      `json:"skipped" doc:"Number of lines that were skipped because they are not valid entries."`
 	Bad     []string `json:"bad" doc:"The first invalid lines, and what is wrong with them."`
+	caution.Warned
 }
 
 type putListInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the list's current ETag."`
-	Kind    string `query:"kind" enum:"hosts,networks,words,slugs" doc:"Kind of the entries; default: the list's current kind or, for a new list, the kind that fits most lines."`
+	Kind    string `query:"kind" enum:"hosts,networks,words,slugs,parts" doc:"Kind of the entries; default: the list's current kind or, for a new list, the kind that fits most lines."`
 	URL     string `query:"url" maxLength:"2048" doc:"Address to fetch the list from regularly, which can be on the nodes' own network. The body can then be empty."`
 	Minutes int    `query:"minutes" minimum:"1" maximum:"10080" default:"60" doc:"Number of minutes between fetches."`
 	RawBody []byte `contentType:"text/plain"`
@@ -43,6 +47,7 @@ type putListInput struct {
 type patchListInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the list's current ETag."`
 	Body    struct {
 		Add    []string `json:"add,omitempty" maxItems:"10000" doc:"Entries to add."`
@@ -54,6 +59,7 @@ type patchListInput struct {
 type undoListInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
+	caution.Input
 	From int `query:"from" minimum:"1" doc:"Number of the oldest change to undo, together with all later changes; default: the last change. Undoing twice restores the current entries."`
 }
 
@@ -91,7 +97,7 @@ func (in *putListInput) check(grant auth.Grant, isUnknown bool) error {
 		return endpoint.InvalidField("url", in.URL, "must be an http or https address")
 	case isUnknown:
 		return endpoint.InvalidField("kind", "",
-			"is required for a new list that is fetched: hosts, networks, words or slugs")
+			"is required for a new list that is fetched: hosts, networks, words, slugs or parts")
 	}
 	return nil
 }
@@ -137,6 +143,11 @@ func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Outp
 	if err != nil {
 		return nil, err
 	}
+	if kind == list.Parts {
+		if err := s.stage.CheckEdgesKnow("parts"); err != nil {
+			return nil, err
+		}
+	}
 	settings := &statepb.Blocklist{Name: state.ListName(in.Name), Kind: string(kind)}
 	if in.URL != "" {
 		settings.Url = in.URL
@@ -144,25 +155,27 @@ func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Outp
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"PUT /v1/lists", in.Name, in.IfMatch, in.Kind, in.URL, fmt.Sprint(in.Minutes), string(in.RawBody))
+	check := s.Guard.For(in.Input)
+	put := &statepb.PutBlocklist{List: settings, Expected: expected}
 	var revision link.Revision
 	if in.URL != "" && len(in.RawBody) == 0 { // It keeps its entries until it is fetched.
 		var outcome *statepb.Outcome
 		edit := &statepb.EditBlocklist{List: settings, Expected: expected}
 		outcome, _, err = s.Change(ctx, request, editOperation(edit))
 		revision = feed.ToRevision(outcome.GetRevision())
-	} else {
-		put := &statepb.PutBlocklist{List: settings, Expected: expected}
+	} else if err = s.assessList(ctx, check, in.Name, risk.Replacing(put, entries)); err == nil {
 		revision, err = s.replaceBlocklist(ctx, request, put, entries)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.answerSaved(ctx, request, in.Name, revision, skipped)
+	saved := savedList{Skipped: skipped.count(), Bad: skipped.show(), Warned: check.Finish(ctx)}
+	return s.answerSaved(ctx, request, in.Name, revision, saved)
 }
 
 // answerSaved answers with a list after the change that made a revision.
 func (s *Service) answerSaved(
-	ctx context.Context, request *endpoint.Request, name string, revision link.Revision, skipped skippedLines,
+	ctx context.Context, request *endpoint.Request, name string, revision link.Revision, saved savedList,
 ) (*endpoint.Output[savedList], error) {
 	shown, err := s.getList(ctx, &endpoint.NamePath{Name: name})
 	if err != nil {
@@ -170,7 +183,8 @@ func (s *Service) answerSaved(
 	}
 	result := s.Finish(ctx, request, revision)
 	result.ETag = shown.ETag
-	return endpoint.Answer(result, savedList{ListBody: shown.Body, Skipped: skipped.count(), Bad: skipped.show()}), nil
+	saved.ListBody = shown.Body
+	return endpoint.Answer(result, saved), nil
 }
 
 // parseEntries returns the entries in a field of a request, and adds those that are not valid to the skipped ones.
@@ -217,23 +231,15 @@ func (s *Service) editList(ctx context.Context, in *patchListInput) (*endpoint.O
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"PATCH /v1/lists", in.Name, in.IfMatch, string(in.RawBody))
+	check := s.Guard.For(in.Input)
 	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
-		stored, err := s.storedList(ctx, in.Name)
+		edit, err := s.listEdit(ctx, in.Name, added, removed)
 		if err != nil {
 			return nil, err
 		}
-		if stored == nil {
-			return nil, endpoint.Problem(http.StatusNotFound, "there is no list "+in.Name)
-		}
-		edit := &statepb.EditBlocklist{
-			List:     stored.Blocklist,
-			Expected: cmp.Or(expected, feed.FromRevision(stored.Revision)),
-			Parts:    blocklist.Edits(added, removed),
-		}
-		for _, entry := range added.Hosts {
-			edit.Notes = append(edit.Notes, &statepb.BlockNote{Entry: []byte(entry)})
-		}
-		return []*statepb.Operation{editOperation(edit)}, nil
+		edit.Expected = cmp.Or(expected, edit.GetExpected())
+		operation := editOperation(edit)
+		return []*statepb.Operation{operation}, s.assessList(ctx, check, in.Name, risk.By(operation))
 	})
 	if err != nil {
 		return nil, err
@@ -241,7 +247,39 @@ func (s *Service) editList(ctx context.Context, in *patchListInput) (*endpoint.O
 	if err := state.Refused(outcome); err != nil {
 		return nil, err
 	}
-	return s.answerSaved(ctx, request, in.Name, feed.ToRevision(outcome.GetRevision()), skipped)
+	saved := savedList{Skipped: skipped.count(), Bad: skipped.show(), Warned: check.Finish(ctx)}
+	return s.answerSaved(ctx, request, in.Name, feed.ToRevision(outcome.GetRevision()), saved)
+}
+
+// listEdit returns the edit of a list as it is now.
+func (s *Service) listEdit(ctx context.Context, name string, added, removed *safety.List) (edit *statepb.EditBlocklist, err error) {
+	err = s.readList(ctx, name, func(open openList) error {
+		edit = &statepb.EditBlocklist{
+			List: open.Blocklist.Blocklist, Expected: feed.FromRevision(open.Revision), Parts: blocklist.Edits(added, removed),
+		}
+		for _, entry := range added.Hosts {
+			edit.Notes = append(edit.Notes, &statepb.BlockNote{Entry: []byte(entry)})
+		}
+		return checkEditedSize(open, added, removed)
+	})
+	return edit, err
+}
+
+// checkEditedSize refuses an edit after which a list of parts would be too long.
+func checkEditedSize(open openList, added, removed *safety.List) error {
+	if list.Kind(open.GetKind()) != list.Parts {
+		return nil
+	}
+	entries, err := namedlist.Search(open.reader, open.Blocklist, "")
+	if err != nil {
+		return err
+	}
+	entries = slices.Compact(slices.Sorted(slices.Values(append(entries, added.Hosts...))))
+	entries = slices.DeleteFunc(entries, func(entry string) bool { return slices.Contains(removed.Hosts, entry) })
+	if err := list.Parts.CheckSize(entries); err != nil {
+		return endpoint.Problem(http.StatusUnprocessableEntity, "the list would have "+err.Error())
+	}
+	return nil
 }
 
 func (s *Service) deleteList(ctx context.Context, in *endpoint.DeleteInput) (*endpoint.ChangeResult, error) {
@@ -267,7 +305,7 @@ func (s *Service) undoList(ctx context.Context, in *undoListInput) (*endpoint.Ou
 		return nil, err
 	}
 	if cached != nil {
-		return s.answerSaved(ctx, request, in.Name, lastRevision(cached), skippedLines{})
+		return s.answerSaved(ctx, request, in.Name, lastRevision(cached), savedList{Bad: []string{}})
 	}
 	var operations []*statepb.Operation
 	err = s.readList(ctx, in.Name, func(open openList) (err error) {
@@ -277,12 +315,16 @@ func (s *Service) undoList(ctx context.Context, in *undoListInput) (*endpoint.Ou
 	if err != nil {
 		return nil, err
 	}
+	check := s.Guard.For(in.Input)
+	if err := s.assessList(ctx, check, in.Name, risk.Sending(operations)); err != nil {
+		return nil, err
+	}
 	sender := blocklist.Replacement{Actor: endpoint.Actor(ctx), Owner: request.Owner, Idempotency: idempotency}
 	revision, err := blocklist.Send(ctx, s.Backend, operations, sender)
 	if err != nil {
 		return nil, err
 	}
-	return s.answerSaved(ctx, request, in.Name, revision, skippedLines{})
+	return s.answerSaved(ctx, request, in.Name, revision, savedList{Bad: []string{}, Warned: check.Finish(ctx)})
 }
 
 // operations returns what undoes the changes that a request names.

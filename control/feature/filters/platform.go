@@ -10,6 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
+	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
@@ -53,6 +55,7 @@ type platformBody struct {
 	Number int    `json:"number" doc:"Its number in filters, which never changes."`
 	PlatformFields
 	Revision link.Revision `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
+	caution.Warned
 }
 
 func showPlatform(p state.Platform) platformBody {
@@ -133,6 +136,7 @@ func (s *Service) getPlatform(ctx context.Context, in *PlatformPath) (*platformO
 type putPlatformInput struct {
 	PlatformPath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the platform's current ETag."`
 	Body    PlatformFields
 	RawBody []byte
@@ -141,6 +145,7 @@ type putPlatformInput struct {
 type patchPlatformInput struct {
 	PlatformPath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the platform's current ETag."`
 	Body    endpoint.Patch[PlatformFields]
 	RawBody []byte
@@ -149,7 +154,7 @@ type patchPlatformInput struct {
 func (s *Service) putPlatform(ctx context.Context, in *putPlatformInput) (*platformOutput, error) {
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"PUT /v1/platforms", in.ID, in.IfMatch, string(in.RawBody))
-	return s.replacePlatform(ctx, request, in.Body.entry(in.ID), in.IfMatch)
+	return s.replacePlatform(ctx, request, s.Guard.For(in.Input), in.Body.entry(in.ID), in.IfMatch)
 }
 
 func (s *Service) patchPlatform(ctx context.Context, in *patchPlatformInput) (*platformOutput, error) {
@@ -158,7 +163,7 @@ func (s *Service) patchPlatform(ctx context.Context, in *patchPlatformInput) (*p
 	get := func() (*platformOutput, error) { return s.getPlatform(ctx, &in.PlatformPath) }
 	fieldsOf := func(platform *platformBody) PlatformFields { return platform.PlatformFields }
 	put := func(fields PlatformFields, ifMatch string) (*platformOutput, error) {
-		return s.replacePlatform(ctx, request, fields.entry(in.ID), ifMatch)
+		return s.replacePlatform(ctx, request, s.Guard.For(in.Input), fields.entry(in.ID), ifMatch)
 	}
 	return endpoint.PatchObject(request, in.IfMatch, in.Body, get, fieldsOf, put, in.RawBody, "id", "number")
 }
@@ -181,7 +186,7 @@ func (f PlatformFields) entry(id string) visit.Entry {
 }
 
 func (s *Service) replacePlatform(
-	ctx context.Context, request *endpoint.Request, entry visit.Entry, ifMatch string,
+	ctx context.Context, request *endpoint.Request, check *caution.Check, entry visit.Entry, ifMatch string,
 ) (*platformOutput, error) {
 	expected, err := endpoint.IfMatch(ifMatch)
 	if err != nil {
@@ -196,7 +201,7 @@ func (s *Service) replacePlatform(
 			return nil, endpoint.MissingProblem("platform " + entry.ID)
 		}
 	}
-	outcome, err := s.proposePlatform(ctx, request, entry, expected)
+	outcome, err := s.proposePlatform(ctx, request, check, entry, expected)
 	if err != nil {
 		return nil, err
 	}
@@ -204,12 +209,13 @@ func (s *Service) replacePlatform(
 	if err != nil {
 		return nil, err
 	}
+	shown.Body.Warned = check.Finish(ctx)
 	return endpoint.Answer(s.Finish(ctx, request, feed.ToRevision(outcome.GetRevision())), shown.Body), nil
 }
 
 // proposePlatform checks an entry against the catalog and proposes it, again if the catalog has changed in between.
 func (s *Service) proposePlatform(
-	ctx context.Context, request *endpoint.Request, entry visit.Entry, expected *feedpb.Revision,
+	ctx context.Context, request *endpoint.Request, check *caution.Check, entry visit.Entry, expected *feedpb.Revision,
 ) (*statepb.Outcome, error) {
 	build := func() ([]*statepb.Operation, error) {
 		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)
@@ -221,7 +227,9 @@ func (s *Service) proposePlatform(
 		}
 		checkedAt := feed.FromRevision(state.NewestPlatform(platforms))
 		put := &statepb.PutPlatform{Platform: feed.FromEntry(entry), Expected: expected, Catalog: checkedAt}
-		return []*statepb.Operation{{Operation: &statepb.Operation_PutPlatform{PutPlatform: put}}}, nil
+		operation := &statepb.Operation{Operation: &statepb.Operation_PutPlatform{PutPlatform: put}}
+		change := risk.Change{Kind: "platform", Name: entry.ID, Make: risk.By(operation)}
+		return []*statepb.Operation{operation}, check.Assess(ctx, change)
 	}
 	for try := 0; ; try++ {
 		result, err := s.ProposeFor(ctx, request, request.FirstCommand+try, build)

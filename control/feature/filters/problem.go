@@ -7,12 +7,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/staging"
 )
-
-// NeedsConfirmation is the type of problems with a change that is made only when it is requested again
-// with a confirmation.
-const NeedsConfirmation = "urn:suodi:problem:needs-confirmation"
 
 // refusalStatuses are the statuses for what staging refuses.
 var refusalStatuses = map[staging.Kind]int{
@@ -35,7 +32,7 @@ func problemOf(err error) *huma.ErrorModel {
 	}
 	problem := endpoint.Problem(http.StatusConflict,
 		risk.Reason+". Nothing was changed; to go ahead, confirm with the filter's name", field)
-	problem.Type = NeedsConfirmation
+	problem.Type = caution.NeedsConfirmation
 	return problem
 }
 

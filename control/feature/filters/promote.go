@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
@@ -89,6 +90,7 @@ func showTrial(t *statepb.Trial) *CanaryFields {
 type promoteInput struct {
 	FilterPath
 	endpoint.WriteInput
+	caution.Input
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the filter's current ETag."`
 	Body    *promoteFields
 }
@@ -119,26 +121,34 @@ func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterO
 	if err != nil {
 		return nil, err
 	}
-	if candidate != nil && s.stage.IsForAll(canary) && fields.Confirm != in.Name {
-		if err := s.checkImpactOfStored(ctx, candidate); err != nil {
-			return nil, err
-		}
+	in.Confirm = cmp.Or(fields.Confirm, in.Confirm)
+	if err := s.checkStored(ctx, candidate, canary, in.Confirm); err != nil {
+		return nil, err
 	}
+	check := s.Guard.For(in.Input)
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"POST /v1/filters", in.Name, "promote", in.IfMatch, string(sent))
-	result, body, err := s.changeFilter(ctx, request, in.Name, func() (_ *statepb.Operation, err error) {
+	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
 		promote := &statepb.PromoteFilter{
 			Name: in.Name, Expected: expected, Canary: canary, Version: uint32(fields.Version),
 		}
-		if candidate != nil { // Without one, the state refuses the operation.
-			// It is the version that was checked, even if another has been pushed since.
-			promote.Version = cmp.Or(promote.Version, candidate.Number)
-			promote.Placing = fields.placing()
-			err = s.place(ctx, candidate, promote.Placing)
+		operation := &statepb.Operation{Operation: &statepb.Operation_PromoteFilter{PromoteFilter: promote}}
+		if candidate == nil {
+			return operation, nil // The state refuses it.
 		}
-		return &statepb.Operation{Operation: &statepb.Operation_PromoteFilter{PromoteFilter: promote}}, err
+		// It is the version that was checked, even if another has been pushed since.
+		promote.Version = cmp.Or(promote.Version, candidate.Number)
+		promote.Placing = fields.placing()
+		if err := s.place(ctx, candidate, promote.Placing); err != nil {
+			return nil, err
+		}
+		return operation, s.assessVersion(ctx, check, candidate, operation)
 	})
-	return endpoint.Answer(result, body), err
+	if err != nil {
+		return nil, err
+	}
+	body.Warnings = check.Finish(ctx).Warnings
+	return endpoint.Answer(result, body), nil
 }
 
 func (f *promoteFields) placing() *statepb.Placing {
@@ -148,9 +158,18 @@ func (f *promoteFields) placing() *statepb.Placing {
 	return &statepb.Placing{Append: *f.Chain, Named: !*f.Chain}
 }
 
-// checkImpactOfStored refuses to put a stored version in force for all visits if that is probably a mistake.
-func (s *Service) checkImpactOfStored(ctx context.Context, candidate *staging.Candidate) error {
-	if err := s.stage.Recompile(ctx, candidate); err != nil {
+// checkStored refuses to promote a stored version that edges cannot run, or for all visits if that is probably a
+// mistake and not confirmed.
+func (s *Service) checkStored(
+	ctx context.Context, candidate *staging.Candidate, canary *statepb.Trial, confirm string,
+) error {
+	if candidate == nil {
+		return nil
+	}
+	if err := s.stage.CheckEdgesRun(candidate); err != nil || confirm == candidate.Name {
+		return err
+	}
+	if err := s.stage.Recompile(ctx, candidate); err != nil || !s.stage.IsForAll(canary) {
 		return err
 	}
 	var forecast *staging.PendingForecast
@@ -171,6 +190,10 @@ func (s *Service) rollbackFilter(ctx context.Context, in *rollbackInput) (*filte
 		rollback := &statepb.RollbackFilter{Name: in.Name, Expected: expected}
 		return &statepb.Operation{Operation: &statepb.Operation_RollbackFilter{RollbackFilter: rollback}}, nil
 	})
+	if body.Halted != nil { // It would be absent if a version had been rolled back.
+		body.Note = endpoint.ToReader(ctx,
+			"the canary had already ended, so the active version stays; roll back again to leave that too")
+	}
 	return endpoint.Answer(result, body), err
 }
 

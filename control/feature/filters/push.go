@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
@@ -26,12 +27,12 @@ const maxInline = 384 << 10
 type pushFilterInput struct {
 	FilterPath
 	endpoint.WriteInput
+	caution.Input
 	ContentType string  `header:"Content-Type"`
 	IfMatch     string  `header:"If-Match" doc:"Fail with 412 unless this is the filter's current ETag."`
 	Promote     string  `query:"promote" enum:"all,canary" doc:"all: also activate it everywhere; canary: also run it on a share of visits."`
 	Percent     float64 `query:"percent" minimum:"0.01" maximum:"100" doc:"With promote=canary: percentage of visits that it runs on; default 5."`
 	Chain       string  `query:"chain" enum:"no,yes" doc:"With promote. no: never append the filter to the chain; it runs only where it is bound by name. yes: append it. Default: append it when its first version is activated, unless it is bound by name, was removed from the chain, or no was set before."`
-	Confirm     string  `query:"confirm" maxLength:"63" doc:"With promote: the filter's name, to activate it for everybody even though it refuses or diverts many visitors."`
 	Forecast    string  `query:"forecast" enum:"0,1" doc:"Whether to report how it would have changed the outcome of recent visits. Default: if an edge can supply visits; 1: always, with the reason if it is unavailable; 0: never."`
 	RawBody     []byte
 }
@@ -86,6 +87,9 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	if err != nil {
 		return nil, err
 	}
+	if err := s.checkPushed(in, candidate); err != nil {
+		return nil, err
+	}
 	var forecast *staging.PendingForecast
 	isOfUse := in.Forecast != neverForecast || in.needsImpactCheck()
 	if in.Forecast == alwaysForecast || isOfUse && s.stage.CanForecast() {
@@ -99,17 +103,37 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
 		fmt.Sprint(in.percent()), in.Chain, in.IfMatch, string(in.RawBody))
+	check := s.Guard.For(in.Input)
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
-		return s.stageOperation(ctx, in, candidate, expected)
+		stage, err := s.stageOperation(ctx, in, candidate, expected)
+		if err == nil && stage.GetPromote() {
+			err = s.assessVersion(ctx, check, candidate, rehearsedPush(stage, candidate))
+		}
+		if err == nil && stage.GetModule() == nil {
+			stage.ModuleHash, err = s.upload(ctx, candidate, expected)
+		}
+		return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: stage}}, err
 	})
 	if err != nil {
 		return nil, err
 	}
 	body.Warnings = endpoint.MistakesToReader(ctx, showRemarks(candidate.Warnings))
+	body.Warnings = append(body.Warnings, check.Finish(ctx).Warnings...)
 	if in.Forecast != neverForecast {
 		body.Forecast = forecast.Wait()
 	}
 	return endpoint.AnswerCreated(result, body, "filters", in.Name, "versions", strconv.Itoa(body.Newest)), nil
+}
+
+// checkPushed refuses a version that is admitted, but not as it is pushed.
+func (s *Service) checkPushed(in *pushFilterInput, candidate *staging.Candidate) error {
+	if in.Promote != "" {
+		return s.stage.CheckEdgesRun(candidate)
+	}
+	if in.Strict {
+		return candidate.CheckFuel()
+	}
+	return nil
 }
 
 // admit returns the version in a request's body, which is a rule set or a module.
@@ -125,10 +149,10 @@ func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*staging.Cand
 		"Content-Type is %q; send a rule set as application/yaml or a module as application/wasm", in.ContentType))
 }
 
-// stageOperation returns the operation that stores a candidate as a push asks. It uploads a large module first.
+// stageOperation returns the operation that stores a candidate as a push asks. It lacks a module that is too large for it.
 func (s *Service) stageOperation(
 	ctx context.Context, in *pushFilterInput, candidate *staging.Candidate, expected *feedpb.Revision,
-) (_ *statepb.Operation, err error) {
+) (_ *statepb.StageFilter, err error) {
 	stage := &statepb.StageFilter{
 		Name:     in.Name,
 		Source:   candidate.Source,
@@ -139,17 +163,15 @@ func (s *Service) stageOperation(
 	}
 	if len(candidate.Module)+len(candidate.Source)+len(candidate.Manifest) <= maxInline {
 		stage.Module = candidate.Module
-	} else {
-		stage.ModuleHash, err = s.upload(ctx, candidate, expected)
 	}
-	if err == nil && stage.Promote {
+	if stage.Promote {
 		stage.Placing = &statepb.Placing{Named: in.Chain == "no", Append: in.Chain == "yes"}
 		err = s.place(ctx, candidate, stage.Placing)
 	}
 	if err == nil && in.Promote == promoteCanary {
 		stage.Canary, err = (&CanaryFields{Percent: in.percent()}).trial()
 	}
-	return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: stage}}, err
+	return stage, err
 }
 
 func (s *Service) place(ctx context.Context, candidate *staging.Candidate, placing *statepb.Placing) error {

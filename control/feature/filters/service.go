@@ -2,6 +2,8 @@ package filters
 
 import (
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/caution"
+	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
 )
@@ -9,6 +11,9 @@ import (
 // Service answers the feature's requests.
 type Service struct {
 	*endpoint.Core
+
+	// Guard checks the changes that decide visits, also those of other features.
+	Guard *caution.Guard
 
 	stage *staging.Stage
 }
@@ -18,7 +23,9 @@ func New(core *endpoint.Core, runner rollout.Runner) *Service {
 	if runner == nil {
 		runner = rollout.HostRunner{}
 	}
-	return &Service{Core: core, stage: &staging.Stage{Backend: core.Backend, Runner: runner}}
+	stage := &staging.Stage{Backend: core.Backend, Runner: runner}
+	assessor := &risk.Assessor{Stage: stage, Catalog: core.Catalog, Now: core.Now}
+	return &Service{Core: core, Guard: &caution.Guard{Core: core, Assessor: assessor}, stage: stage}
 }
 
 // Register adds the feature's operations to the API.
@@ -29,4 +36,6 @@ func (s *Service) Register(to *endpoint.Operations) {
 	s.registerPlatforms(to)
 	s.registerFilters(to)
 	s.registerChain(to)
+	s.registerGuard(to)
+	s.registerTry(to)
 }

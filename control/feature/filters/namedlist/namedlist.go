@@ -93,6 +93,13 @@ type Cache struct {
 	last atomic.Pointer[map[string]builtSet]
 }
 
+// Copy returns a cache that begins with the same sets. Drafts of the state use one: their revisions are not real.
+func (c *Cache) Copy() *Cache {
+	other := &Cache{}
+	other.last.Store(c.last.Load())
+	return other
+}
+
 // builtSet is a list as a set, with what tells whether the list has changed since.
 type builtSet struct {
 	set      *list.Set

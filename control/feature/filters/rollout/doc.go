@@ -18,6 +18,9 @@
 //     force does not lead them. Addresses are compared by hashes of 8 bits, so one
 //     in 256 other addresses goes unnoticed.
 //
+// While the version in force has fewer than MinVisits in that period, as beside a canary of 99 %, the canary is
+// compared with all that edges remember of that version, and halted if it harms a fifth of visits more: JudgeAlone.
+//
 // The observed share of a few visits is unreliable, so what must exceed the limit is not the
 // difference of the two observed shares, but the gap between the confidence intervals of the true
 // ones. These follow from the Chernoff bound: with a true share q, k of n visits are observed with

@@ -55,7 +55,11 @@ func sample(t testing.TB) []abi.Visit {
 		check(t, err)
 		records = append(records, buf[:n])
 	}
-	return rollout.Decode(append(records, []byte("no visit")))
+	var decoded []abi.Visit
+	for _, sample := range rollout.DecodeSamples(append(records, []byte("no visit")), nil) {
+		decoded = append(decoded, sample.Visit)
+	}
+	return decoded
 }
 
 func TestForecast(t *testing.T) {

@@ -34,10 +34,7 @@ func (t Thresholds) Judge(inForce, canary Tally) string {
 	if inForce.Visits() < max(t.MinVisits, 1) {
 		return ""
 	}
-	for _, share := range []struct {
-		what            string
-		inForce, canary uint64
-	}{
+	for _, share := range []compared{
 		{"denied", inForce.Denied, canary.Denied},
 		{"guided", inForce.Guided, canary.Guided},
 		{"routed", inForce.Routed, canary.Routed},
@@ -59,8 +56,49 @@ func (t Thresholds) Judge(inForce, canary Tally) string {
 	return ""
 }
 
+// leastHarm is the share of visits that a canary must harm to be halted without a fair comparison.
+const leastHarm = 0.2
+
+// JudgeAlone returns why a canary must be halted while the version in force gets too few visits to be compared with;
+// "" if it need not be. What that version has decided at any time counts as exact, so only harm is judged, and only
+// if it is large. If it has never had a visit, it is taken to harm nobody.
+func (t Thresholds) JudgeAlone(ever, canary Tally) string {
+	if canary.Visits() < max(t.MinVisits, 1) {
+		return ""
+	}
+	limit := max(t.MaxChange, leastHarm)
+	for _, harm := range harms(ever, canary) {
+		lower, _ := bounds(harm.canary, canary.Visits())
+		if lower-float64(harm.inForce)/float64(max(ever.Visits(), 1)) > limit {
+			return t.reason(harm.what, harm.inForce, ever, harm.canary, canary, limit)
+		}
+	}
+	return ""
+}
+
+// compared is how many visits each version treated in one way.
+type compared struct {
+	what            string
+	inForce, canary uint64
+}
+
+// harms returns the counts of verdicts that keep visitors from a link's destination.
+func harms(inForce, canary Tally) []compared {
+	all := []compared{
+		{"denied", inForce.Denied, canary.Denied},
+		{"guided", inForce.Guided, canary.Guided},
+		{"routed", inForce.Routed, canary.Routed},
+	}
+	if inForce.tellsWhere() && canary.tellsWhere() {
+		for i := range canary.Led {
+			all = append(all, compared{"led to a different destination for", inForce.Led[i], canary.Led[i]})
+		}
+	}
+	return all
+}
+
 func (Thresholds) reason(what string, k uint64, inForce Tally, ck uint64, canary Tally, limit float64) string {
-	before := "there was no active version to compare it with"
+	before := "no other version had visits to compare it with"
 	if n := inForce.Visits(); n > 0 {
 		before = fmt.Sprintf("the active version %s of %d", percent(k, n), n)
 	}

@@ -37,7 +37,7 @@ func TestJudge(t *testing.T) {
 		{"breaks on one in twenty", rollout.Tally{Passed: 19_000}, rollout.Tally{Passed: 950, Failed: 50}, "failed on 5%"},
 		{"breaks on two of many", rollout.Tally{Passed: 1900}, rollout.Tally{Passed: 98, Failed: 2}, ""},
 		{"breaks equally often", rollout.Tally{Passed: 9000, Failed: 1000}, rollout.Tally{Passed: 900, Failed: 100}, ""},
-		{"breaks, no version in force", rollout.Tally{}, rollout.Tally{Failed: 100}, "there was no active version"},
+		{"breaks, no version in force", rollout.Tally{}, rollout.Tally{Failed: 100}, "no other version had visits"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got := standard.Judge(test.inForce, test.canary)

@@ -11,7 +11,7 @@ import (
 )
 
 // agentFacts are the facts that follow from what a browser or app says of itself.
-const agentFacts = abi.FactPlatforms | abi.FactVersions | abi.FactUserAgent | abi.FactRequestedWith
+const agentFacts = visit.Derived | abi.FactUserAgent | abi.FactRequestedWith
 
 // unmatched returns the rules, none of which did anything yet.
 func (s *RuleSet) unmatched() []RuleMatch {
@@ -118,7 +118,7 @@ func (s *RuleSet) known() (visits []abi.Visit, err error) {
 	for _, agent := range samples.All() {
 		v := abi.Visit{Country: [2]byte{'Z', 'Z'}, UserAgent: []byte(agent.UserAgent)}
 		classify(classifier, &v)
-		v.Facts = abi.AllFacts
+		v.Facts = abi.KnownFacts
 		visits = append(visits, v)
 	}
 	return visits, nil

@@ -29,16 +29,30 @@ func (m *Mistake) Unwrap() error { return m.Err }
 
 // Compile compiles a rule set to a module. Its errors are of type *Mistake.
 func Compile(source []byte, catalog *visit.Catalog) (*RuleSet, error) {
+	known := platforms{catalog}
 	set, err := rules.Parse(source)
 	if err != nil {
-		return nil, &Mistake{"the rule set cannot be read", err}
+		return nil, &Mistake{"the rule set cannot be read", rules.Mistakes(source, known)}
 	}
-	known := platforms{catalog}
 	module, err := rules.Compile(set, known)
 	if err != nil {
 		return nil, &Mistake{"the rule set does not compile", err}
 	}
 	return &RuleSet{set, module, known}, nil
+}
+
+// Platforms returns the catalog that it was compiled for.
+func (s *RuleSet) Platforms() *visit.Catalog { return s.platforms.Catalog }
+
+// CompileAlone returns the module of a rule set that has only one of the rules, from 0.
+func (s *RuleSet) CompileAlone(rule int) ([]byte, error) {
+	alone := *s.RuleSet
+	alone.Rules, alone.Tests = s.Rules[rule:rule+1], nil
+	module, err := rules.Compile(&alone, s.platforms)
+	if err != nil {
+		return nil, err
+	}
+	return module.Wasm, nil
 }
 
 // Test runs the rule set's own tests, on visits that are classified as on edges, and returns those
@@ -72,7 +86,7 @@ func classify(classifier *visit.Classifier, v *abi.Visit) {
 	if len(evidence.UserAgent) == 0 {
 		evidence.UserAgent = []byte(visit.Ordinary)
 	}
-	classifier.Classify(&evidence, abi.FactPlatforms|abi.FactVersions, v)
+	classifier.Classify(&evidence, visit.Derived, v)
 }
 
 // platforms is the platform catalog as the rule compiler sees it.
@@ -85,7 +99,7 @@ func (p platforms) Number(id string) (uint8, bool) {
 
 func (p platforms) IsCrawler(id string) bool {
 	e, _ := p.ByID(id)
-	return id == visit.Bot || e.Kind == visit.Crawler
+	return visit.IsRobot(id, e.Kind)
 }
 
 func (p platforms) IDs() (ids []string) {

@@ -7,6 +7,7 @@ import (
 
 	"suodi/wasm"
 	"suodi/wasm/abi"
+	"suodi/wasm/meter"
 )
 
 // HostRunner runs filters like an edge, on a new host for each call.
@@ -16,7 +17,7 @@ type HostRunner struct {
 
 // Run returns the decision of the module's filter on each visit.
 func (r HostRunner) Run(ctx context.Context, module, params []byte, visits []abi.Visit) (decisions []Decision, err error) {
-	host, err := wasm.NewHost(wasm.Config{Slots: 1, Go: r.Go, Unlimited: true})
+	host, err := wasm.NewHost(wasm.Config{Slots: 1, Go: r.Go, Unlimited: true, Meter: meter.Options{Compiled: true}})
 	if err != nil {
 		return nil, err
 	}
@@ -39,16 +40,4 @@ func (r HostRunner) Run(ctx context.Context, module, params []byte, visits []abi
 		)
 	}
 	return decisions, nil
-}
-
-// Decode decodes visits that package abi encoded. Those of another version are skipped.
-func Decode(records [][]byte) []abi.Visit {
-	visits := make([]abi.Visit, 0, len(records))
-	for _, record := range records {
-		var v abi.Visit
-		if _, err := v.Decode(record); err == nil {
-			visits = append(visits, v)
-		}
-	}
-	return visits
 }

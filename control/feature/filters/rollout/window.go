@@ -110,5 +110,20 @@ func (w *Window) Judge() string {
 	if w.failed != "" {
 		return w.failed
 	}
-	return w.canary.Thresholds.Judge(w.Counted())
+	thresholds := w.canary.Thresholds
+	inForce, canary := w.Counted()
+	if reason := thresholds.Judge(inForce, canary); reason != "" || inForce.Visits() >= max(thresholds.MinVisits, 1) {
+		return reason
+	}
+	return thresholds.JudgeAlone(w.everInForce(), canary)
+}
+
+// everInForce returns all decisions of the version in force that edges remember, also from before the window.
+func (w *Window) everInForce() (ever Tally) {
+	for _, edge := range w.edges {
+		for _, process := range edge.processes {
+			ever = ever.Add(process.last[w.canary.InForce])
+		}
+	}
+	return ever
 }

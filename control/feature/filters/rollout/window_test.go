@@ -122,3 +122,29 @@ func TestWindowManyRestarts(t *testing.T) {
 		t.Errorf("in force %+v, canary %+v; want 300 and 100 visits", inForce, canary)
 	}
 }
+
+// Beside a canary of 99 %, the version in force gets too few visits for a fair comparison.
+func TestCanaryIsJudgedAlone(t *testing.T) {
+	t.Parallel()
+	third := rollout.Tally{Passed: 2000, Denied: 1000}
+	for name, test := range map[string]struct {
+		earlier, canary rollout.Tally
+		maxChange       float64
+		isHalted        bool
+	}{
+		"it refuses everybody":                {passed(1000), denied(3975), 0.1, true},
+		"and there is nothing to go by":       {passed(0), denied(3975), 0.1, true},
+		"it refuses as many as the other did": {third, third, 0.1, false},
+		"it refuses a few more":               {passed(1000), rollout.Tally{Passed: 3400, Denied: 600}, 0.1, false},
+		"it refuses fewer":                    {denied(1000), passed(3975), 0.1, false},
+		"any change is wanted":                {passed(1000), denied(3975), 1, false},
+	} {
+		thresholds := rollout.Thresholds{MaxFailures: 0.01, MaxChange: test.maxChange, MinVisits: 100}
+		window := rollout.NewWindow(rollout.Canary{InForce: 1, Version: 2, Thresholds: thresholds})
+		window.Read(reading("a", 1, test.earlier, passed(0)))
+		window.Read(reading("a", 1, test.earlier, test.canary))
+		if reason := window.Judge(); (reason != "") != test.isHalted {
+			t.Errorf("%s: %q", name, reason)
+		}
+	}
+}

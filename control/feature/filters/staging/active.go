@@ -18,15 +18,18 @@ import (
 type Active struct {
 	// Params are those that the chain gives it.
 	Params []byte
+	Module []byte
 
 	number   uint32
-	module   []byte
 	manifest abi.Manifest
 	// platforms has their ids by their numbers.
 	platforms map[uint8]string
 	// outsideChain says that it runs only where it is bound by name.
 	outsideChain bool
 }
+
+// Asks returns the lists, headers and cookies that it asks for.
+func (a *Active) Asks() []abi.Ask { return a.manifest.Asked() }
 
 // platformID returns the id of the platform that visits have as a number.
 func (a *Active) platformID(number uint8) string { return a.platforms[number] }
@@ -50,7 +53,7 @@ func readActive(r raftstore.Reader, name string) (*Active, error) {
 		return nil, err
 	}
 	place := chain.Place(name)
-	active := &Active{Params: place.GetParams(), module: state.PassModule(), platforms: map[uint8]string{}}
+	active := &Active{Params: place.GetParams(), Module: state.PassModule(), platforms: map[uint8]string{}}
 	for _, platform := range platforms {
 		active.platforms[uint8(platform.GetNumber())] = platform.GetId()
 	}
@@ -64,7 +67,7 @@ func readActive(r raftstore.Reader, name string) (*Active, error) {
 	active.number = filter.GetCurrent()
 	active.manifest = namedlist.ManifestOf(version.GetManifest())
 	active.outsideChain = place == nil
-	active.module, err = state.Module(r, version.GetHash())
+	active.Module, err = state.Module(r, version.GetHash())
 	return active, err
 }
 

@@ -39,6 +39,16 @@ type Candidate struct {
 // Asks returns the lists, headers and cookies that the candidate asks for.
 func (c *Candidate) Asks() []abi.Ask { return namedlist.ManifestOf(c.Manifest).Asked() }
 
+// CheckFuel refuses a rule set that the longest requests can make run out of fuel.
+func (c *Candidate) CheckFuel() error {
+	if c.Rules == nil || c.Rules.Module.Excess == nil {
+		return nil
+	}
+	refusal := refuse(Invalid, "the rule set can run out of fuel")
+	refusal.Remarks = remarksOn([]*rules.Error{c.Rules.Module.Excess})
+	return refusal
+}
+
 // AdmitRules compiles a filter's rule set, runs its tests, and checks the result as edges do.
 func (s *Stage) AdmitRules(ctx context.Context, name string, source []byte) (*Candidate, error) {
 	if len(source) > rules.MaxSource {
@@ -60,10 +70,14 @@ func (s *Stage) AdmitRules(ctx context.Context, name string, source []byte) (*Ca
 	if err := runTests(ctx, set); err != nil {
 		return nil, err
 	}
-	candidate := &Candidate{
-		Name: name, Module: set.Module.Wasm, Source: source, Rules: set, Warnings: remarksOn(set.Module.Warnings),
+	warnings, err := latest(ctx, s, func(r raftstore.Reader) ([]*rules.Error, error) {
+		return withoutServedPaths(r, set.Module.Warnings)
+	})
+	if err != nil {
+		return nil, err
 	}
-	return candidate, s.admit(ctx, candidate, meter.Options{})
+	candidate := &Candidate{Name: name, Module: set.Module.Wasm, Source: source, Rules: set, Warnings: remarksOn(warnings)}
+	return candidate, s.admit(ctx, candidate, meter.Options{Compiled: true})
 }
 
 // runTests refuses a rule set that fails the tests in it.
@@ -99,6 +113,10 @@ func (s *Stage) admit(ctx context.Context, candidate *Candidate, options meter.O
 	module, err := meter.Admit(candidate.Module, options)
 	if err != nil {
 		return refuseModule(err)
+	}
+	if module.Claim != 0 && !options.Compiled {
+		return refuse(Invalid, fmt.Sprintf(
+			"the module has a section %s, which only compiled rule sets may have; push the rule set itself", meter.ClaimSection))
 	}
 	// Loading it runs it on an empty visit, as on an edge.
 	if _, err := s.Runner.Run(ctx, candidate.Module, nil, nil); err != nil {

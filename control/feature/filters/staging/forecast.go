@@ -2,26 +2,17 @@ package staging
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"suodi/control/feature/filters/rollout"
-	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/wasm/abi"
 )
 
-const (
-	// forecastVisits is how many visits a forecast evaluates.
-	forecastVisits = 1000
-	// samplingTimeout is how long all edges may take to send them.
-	samplingTimeout = 3 * time.Second
-	// forecastTimeout is how long the whole forecast may take.
-	forecastTimeout = 6 * time.Second
-)
+// forecastTimeout is how long a whole forecast may take.
+const forecastTimeout = 6 * time.Second
 
 // PendingForecast is a forecast that is made while its version is staged. A nil one stands for no forecast.
 type PendingForecast struct {
@@ -75,12 +66,12 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 	if err != nil {
 		return nil, err
 	}
-	visits, err := s.sample(ctx)
+	visits, err := s.recentWith(ctx, active.manifest.Facts()|candidate.needs)
 	if err != nil {
 		return nil, err
 	}
 	// Both versions may look things up in named lists, which a recorded visit does not bring along.
-	lists, err := s.Lists(ctx, slices.Concat(active.manifest.Asked(), candidate.Asks()))
+	lists, err := s.Lists(ctx, slices.Concat(active.Asks(), candidate.Asks()))
 	if err != nil {
 		return nil, err
 	}
@@ -115,8 +106,8 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 func (s *Stage) runBoth(
 	ctx context.Context, active *Active, candidate *Candidate, visits []abi.Visit,
 ) (before, after []rollout.Decision, err error) {
-	before, err = s.Runner.Run(ctx, active.module, active.Params, visits)
-	if err != nil || bytes.Equal(active.module, candidate.Module) {
+	before, err = s.Runner.Run(ctx, active.Module, active.Params, visits)
+	if err != nil || bytes.Equal(active.Module, candidate.Module) {
 		return before, before, err
 	}
 	params, err := active.ParamsFor(candidate)
@@ -136,52 +127,6 @@ func withUnrecorded(missing []string, asks []abi.Ask) []string {
 		}
 	}
 	return missing
-}
-
-// sample returns recent visits: those of the first edge, and of others if these are few.
-func (s *Stage) sample(ctx context.Context) ([]abi.Visit, error) {
-	ctx, cancel := context.WithTimeout(ctx, samplingTimeout)
-	defer cancel()
-	var visits []abi.Visit
-	var lastErr error
-	answered := false
-	for _, edge := range distinct(s.answeringEdges()) {
-		more, err := s.sampleOf(ctx, edge.ID, forecastVisits-len(visits))
-		if err != nil {
-			lastErr = err
-			continue
-		}
-		answered = true
-		visits = append(visits, more...)
-		if len(visits) >= forecastVisits {
-			break
-		}
-	}
-	// An idle edge does not make up for a busy one that fails.
-	areEnoughToJudge := len(visits) >= rollout.LeastPeople
-	if answered && (lastErr == nil || areEnoughToJudge) {
-		return visits, nil
-	}
-	if errors.Is(lastErr, context.DeadlineExceeded) {
-		return nil, errors.New("the edges did not respond in time")
-	}
-	return nil, cmp.Or(lastErr, feed.ErrNoEdge)
-}
-
-// distinct returns each of some edges once. The list has one for each connection, and an edge may have two.
-func distinct(edges []feed.Edge) []feed.Edge {
-	return slices.CompactFunc(edges, func(a, b feed.Edge) bool { return a.ID == b.ID })
-}
-
-func (s *Stage) sampleOf(ctx context.Context, edge string, count int) ([]abi.Visit, error) {
-	ctx, cancel := context.WithTimeout(ctx, edgeTimeout)
-	defer cancel()
-	question := &feedpb.Ask{Ask: &feedpb.Ask_Sample{Sample: &feedpb.SampleVisits{Count: uint32(count)}}}
-	answer, err := s.Backend.Ask(ctx, edge, question)
-	if err != nil {
-		return nil, err
-	}
-	return rollout.Decode(answer.GetVisits()), nil
 }
 
 // talliesOf returns what the edges have counted for a version of a filter.

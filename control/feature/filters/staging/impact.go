@@ -26,7 +26,7 @@ func (e *RiskyChangeError) Error() string { return e.Reason }
 // halted as a canary, or if edges that have visits do not tell. Without enough visits, or without a forecast, known
 // browsers and apps stand for the visitors.
 func (s *Stage) CheckImpact(ctx context.Context, candidate *Candidate, forecast *rollout.Forecast) error {
-	halted, err := latest(ctx, s, func(r raftstore.Reader) (string, error) { return haltReason(r, candidate) })
+	halted, err := s.HaltReason(ctx, candidate)
 	if err != nil {
 		return err
 	}
@@ -62,17 +62,21 @@ func (s *Stage) CheckImpact(ctx context.Context, candidate *Candidate, forecast 
 // tryKnown adds to a forecast what a candidate's rules do to known browsers and apps.
 func (s *Stage) tryKnown(ctx context.Context, candidate *Candidate, forecast *rollout.Forecast) error {
 	active, err := s.Active(ctx, candidate.Name)
-	if err != nil || bytes.Equal(active.module, candidate.Module) {
+	if err != nil || bytes.Equal(active.Module, candidate.Module) {
 		return err
 	}
 	runActive := func(visits []abi.Visit) ([]rollout.Decision, error) {
-		return s.Runner.Run(ctx, active.module, active.Params, visits)
+		return s.Runner.Run(ctx, active.Module, active.Params, visits)
 	}
 	return candidate.Rules.TryKnown(ctx, s.Runner, forecast, runActive, active.platformID)
 }
 
-// haltReason returns why a candidate's module was halted as a canary of its filter. That is empty if it was not, or has
+// HaltReason returns why a candidate's module was halted as a canary of its filter. That is empty if it was not, or has
 // been promoted since.
+func (s *Stage) HaltReason(ctx context.Context, candidate *Candidate) (string, error) {
+	return latest(ctx, s, func(r raftstore.Reader) (string, error) { return haltReason(r, candidate) })
+}
+
 func haltReason(r raftstore.Reader, candidate *Candidate) (string, error) {
 	versions, err := state.Versions(r, candidate.Name)
 	if err != nil {

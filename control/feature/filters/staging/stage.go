@@ -36,7 +36,8 @@ type Stage struct {
 	Backend Backend
 	Runner  rollout.Runner
 
-	lists namedlist.Cache
+	// Sets has the lists that filters were last tried with.
+	Sets namedlist.Cache
 }
 
 // latest returns what a function finds in the latest state.
@@ -52,7 +53,7 @@ func latest[T any](ctx context.Context, s *Stage, find func(raftstore.Reader) (T
 // Lists returns the lists that filters ask.
 func (s *Stage) Lists(ctx context.Context, asks []abi.Ask) (sets list.Sets, err error) {
 	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) (err error) {
-		sets, err = s.lists.Sets(r, asks)
+		sets, err = s.Sets.Sets(r, asks)
 		return err
 	})
 	return sets, err

@@ -22,7 +22,9 @@ func AddLinkFacts(r raftstore.Reader, view *catalog.View, v *abi.Visit, now time
 		key.Domain = view.Default
 	}
 	v.Host = []byte(key.Domain)
-	visit.NewClock(view.TimeZones()(key.Domain)).Fill(v, now.Unix())
+	clock := visit.NewClock(view.TimeZones()(key.Domain))
+	clock.Fill(v, now.Unix())
+	clock.FillMinute(v, now.Unix())
 	visited, err := state.GetLink(r, key)
 	if err != nil {
 		return err

@@ -4,14 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"suodi/control/feature/filters/namedlist"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
 	"suodi/control/state"
 	"suodi/raftstore"
 	"suodi/wasm/abi"
+	"suodi/wasm/rules"
 )
 
 // askedEdges is how many edges are asked which facts they know.
@@ -27,21 +30,72 @@ func (s *Stage) warnOfLists(ctx context.Context, candidate *Candidate) ([]Remark
 		stored, err := latest(ctx, s, func(r raftstore.Reader) (*state.Blocklist, error) {
 			return namedlist.Get(r, ask.List)
 		})
-		warning := Remark{Place: placeOf(candidate.Source, "lists."+ask.List)}
-		switch {
-		case err != nil:
+		if err != nil {
 			return nil, err
-		case stored == nil:
-			warning.Message = fmt.Sprintf(
-				"the list %s does not exist yet, so it contains nothing; create it with suodi list put %[1]s FILE", ask.List)
-		case (ask.From == "ip") != (stored.GetKind() == string(list.Networks)):
-			warning.Message = fmt.Sprintf("this never matches: the list %s contains %s", ask.List, stored.GetKind())
-		default:
-			continue
 		}
-		warnings = append(warnings, warning)
+		message := fmt.Sprintf(
+			"the list %s does not exist yet, so it contains nothing; create it with suodi list put %[1]s FILE", ask.List)
+		if stored != nil {
+			message = Misfit(ask, list.Kind(stored.GetKind()))
+		}
+		if message != "" {
+			warnings = append(warnings, Remark{Place: PlaceOfList(candidate.Source, ask.List), Message: message})
+		}
 	}
 	return warnings, nil
+}
+
+// Misfit says why a list of some kind does not find what is looked up in it. It is empty if it does.
+func Misfit(ask abi.Ask, kind list.Kind) string {
+	switch {
+	case (ask.From == "ip") != (kind == list.Networks):
+		return fmt.Sprintf("this never matches: the list %s contains %s", ask.List, kind)
+	case ask.From == "user_agent" && kind != list.Parts:
+		return fmt.Sprintf("the list %s matches only whole user agents; to find names within them, give it the kind parts", ask.List)
+	}
+	return ""
+}
+
+// PlaceOfList returns the line and column at which a rule set first names a list.
+func PlaceOfList(source []byte, name string) string { return placeOf(source, "lists."+name) }
+
+// withoutServedPaths drops the warnings that a rule never sees some paths if a link answers them.
+func withoutServedPaths(r raftstore.Reader, warnings []*rules.Error) (kept []*rules.Error, err error) {
+	domains, err := state.Domains(r)
+	if err != nil {
+		return nil, err
+	}
+	for _, warning := range warnings {
+		isServed, err := hasLinkFor(r, domains, warning.Path)
+		if err != nil {
+			return nil, err
+		}
+		if !isServed {
+			kept = append(kept, warning)
+		}
+	}
+	return kept, nil
+}
+
+// hasLinkFor reports whether a domain has a link at a path, or one that answers everything below a part of it.
+func hasLinkFor(r raftstore.Reader, domains []state.Domain, path string) (bool, error) {
+	if path == "" {
+		return false, nil
+	}
+	slug := strings.Trim(path, "/")
+	candidates := []string{slug, "*"}
+	for above := slug; above != ""; above = above[:max(strings.LastIndexByte(above, '/'), 0)] {
+		candidates = append(candidates, above+"/*")
+	}
+	for _, domain := range domains {
+		for _, candidate := range candidates {
+			found, err := state.GetLink(r, link.Key{Domain: link.Domain(domain.GetName()), Slug: link.Slug(candidate)})
+			if err != nil || found != nil {
+				return found != nil, err
+			}
+		}
+	}
+	return false, nil
 }
 
 // warnOfUnknownFacts warns of facts that a candidate needs and that come from a database which no edge has.

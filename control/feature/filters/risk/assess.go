@@ -1,0 +1,127 @@
+package risk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/staging"
+	"suodi/control/protocol/link"
+	"suodi/control/state"
+	"suodi/control/state/catalog"
+	"suodi/raftstore"
+)
+
+// runTimeout is how long the filters may take on all visits and occasions.
+const runTimeout = 6 * time.Second
+
+// Assessor assesses changes. It is safe for concurrent use.
+type Assessor struct {
+	Stage   *staging.Stage
+	Catalog *catalog.Cache
+	Now     func() time.Time
+}
+
+// Assess returns the findings about a change. One that the state would refuse has none.
+func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error) {
+	recent := a.recentPeople(ctx)
+	var c *comparison
+	err := a.Stage.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
+		c, err = a.rehearse(ctx, r, change, recent)
+		return err
+	})
+	if _, isRefused := errors.AsType[*state.RefusedError](err); isRefused {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	var aboutPlatforms []Finding
+	c.later = c.earlier
+	if c.after.platformsAt != c.before.platformsAt {
+		var lost *toll
+		if c.later, lost = c.earlier.relabel(c.before, c.after); lost.isHeavy() {
+			aboutPlatforms = append(aboutPlatforms, lost.finding(""))
+		}
+	}
+	found, err := c.run(ctx)
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case errors.Is(err, context.DeadlineExceeded):
+		found = []Finding{unknown(errors.New("the filters are too slow for a forecast"))}
+	case err != nil:
+		found = []Finding{unknown(err)}
+	}
+	return append(found, aboutPlatforms...), nil
+}
+
+// recentPeople returns recent visits by people. If edges do not tell, stand-ins will do.
+func (a *Assessor) recentPeople(ctx context.Context) []rollout.Sample {
+	recent, err := a.Stage.Recent(ctx)
+	if err != nil {
+		return nil
+	}
+	return slices.DeleteFunc(recent, func(sample rollout.Sample) bool { return sample.Visit.Bot })
+}
+
+// rehearse returns the setups before and after a change, with the visits as they are before it.
+func (a *Assessor) rehearse(
+	ctx context.Context, r raftstore.Reader, change Change, recent []rollout.Sample,
+) (*comparison, error) {
+	view, err := a.Catalog.Read(r)
+	if err != nil {
+		return nil, err
+	}
+	c := &comparison{zone: view.TimeZones(), now: a.Now()}
+	if c.earlier, err = crowdFor(r, change, recent, view.Default); err != nil {
+		return nil, err
+	}
+	draft, err := state.Rehearse(r)
+	if err != nil {
+		return nil, err
+	}
+	if err := change.Make(ctx, rehearsal{draft, c.now}); err != nil {
+		return nil, err
+	}
+	visited := c.earlier.links()
+	edges := len(a.Stage.Backend.Edges())
+	if c.before, err = readSetup(r, visited, edges, &a.Stage.Sets); err != nil {
+		return nil, err
+	}
+	c.after, err = readSetup(draft, visited, edges, a.Stage.Sets.Copy())
+	return c, err
+}
+
+// crowdFor returns the recent visits that a change is about, or stand-ins if these are too few.
+func crowdFor(r raftstore.Reader, change Change, recent []rollout.Sample, usual link.Domain) (crowd, error) {
+	if change.Domain != "" {
+		recent = slices.DeleteFunc(recent, func(sample rollout.Sample) bool { return sample.Link.Domain != change.Domain })
+	}
+	if len(recent) >= rollout.LeastPeople {
+		return crowd{visits: recent}, nil
+	}
+	platforms, err := staging.Platforms(r)
+	if err != nil {
+		return crowd{}, err
+	}
+	to := link.Key{Domain: cmp.Or(change.Domain, usual), Slug: "example"}
+	return crowd{visits: standIns(platforms, to), isMadeUp: true}, nil
+}
+
+// run gives the visits the versions that the filters read, and returns the findings.
+func (c *comparison) run(ctx context.Context) ([]Finding, error) {
+	ctx, cancel := context.WithTimeout(ctx, runTimeout)
+	defer cancel()
+	needs := c.before.needs | c.after.needs
+	if err := rollout.AddVersions(c.before.platforms, c.earlier.visits, needs); err != nil {
+		return nil, err
+	}
+	if err := rollout.AddVersions(c.after.platforms, c.later.visits, needs); err != nil {
+		return nil, err
+	}
+	return c.findings(ctx)
+}

@@ -1,0 +1,117 @@
+package risk
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"suodi/wasm/abi"
+)
+
+// scouts is how many visits are tried at each later time. Only where they are harmed are all others.
+const scouts = 60
+
+// comparison is a change with the visits that it is judged by.
+type comparison struct {
+	before, after *setup
+	// earlier and later are the same visits, as they are recognised before and after.
+	earlier, later crowd
+	zone           zoneOf
+	now            time.Time
+}
+
+// pair is edges before and after a change.
+type pair struct{ before, after *edge }
+
+// findings returns how the change would harm many people, now or else on other occasions.
+func (c *comparison) findings(ctx context.Context) (found []Finding, err error) {
+	edges, err := c.start(ctx, false, false)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, edges.close()) }()
+	present, err := c.tollAt(ctx, edges, c.now, len(c.earlier.visits))
+	if err != nil {
+		return nil, err
+	}
+	if present.isHeavy() {
+		return []Finding{present.finding("")}, nil
+	}
+	if found, err = c.withLimitsReached(ctx); err != nil {
+		return nil, err
+	}
+	later, err := c.atLaterTimes(ctx, edges)
+	return append(found, later...), err
+}
+
+// withLimitsReached does not blame a change for limits that were there before it and are no lower now.
+func (c *comparison) withLimitsReached(ctx context.Context) (_ []Finding, err error) {
+	if len(c.after.rates) == 0 {
+		return nil, nil
+	}
+	edges, err := c.start(ctx, !c.after.hasLowerLimitThan(c.before), true)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, edges.close()) }()
+	limited, err := c.tollAt(ctx, edges, c.now, len(c.earlier.visits))
+	if err != nil || !limited.isHeavy() {
+		return nil, err
+	}
+	return []Finding{limited.finding(onceLimited)}, nil
+}
+
+// atLaterTimes returns the finding for the first time at which many are harmed.
+func (c *comparison) atLaterTimes(ctx context.Context, edges pair) ([]Finding, error) {
+	if c.after.needs&(abi.FactClock|abi.FactMinute) == 0 {
+		return nil, nil
+	}
+	for _, moment := range moments(c.now, c.after.texts) {
+		scouted, err := c.tollAt(ctx, edges, moment, scouts)
+		if err != nil {
+			return nil, err
+		}
+		if 10*scouted.harmed() < scouted.visits {
+			continue
+		}
+		all, err := c.tollAt(ctx, edges, moment, len(c.earlier.visits))
+		if err != nil {
+			return nil, err
+		}
+		if all.isHeavy() {
+			return []Finding{all.finding(at(moment))}, nil
+		}
+	}
+	return nil, nil
+}
+
+// tollAt returns the harm to at most a number of the visits, if they came at some time.
+func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time, most int) (*toll, error) {
+	earlier, later := c.earlier.some(most), c.later.some(most)
+	earlier.moveTo(moment, c.zone)
+	later.moveTo(moment, c.zone)
+	total := newToll(earlier)
+	for i := range earlier.visits {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		was, is := &earlier.visits[i], &later.visits[i]
+		total.add(harmOf(edges.before.decide(was), edges.after.decide(is), c.before.isInBrowser(&was.Visit)))
+	}
+	return total, nil
+}
+
+// start returns edges, to be closed, whose limits are reached or not.
+func (c *comparison) start(ctx context.Context, wasExhausted, isExhausted bool) (pair, error) {
+	before, err := c.before.start(ctx, wasExhausted)
+	if err != nil {
+		return pair{}, err
+	}
+	after, err := c.after.start(ctx, isExhausted)
+	if err != nil {
+		return pair{}, errors.Join(err, before.host.Close())
+	}
+	return pair{before, after}, nil
+}
+
+func (p pair) close() error { return errors.Join(p.before.host.Close(), p.after.host.Close()) }

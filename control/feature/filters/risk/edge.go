@@ -1,0 +1,114 @@
+package risk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"suodi/control/feature/filters/rollout"
+	"suodi/wasm"
+	"suodi/wasm/abi"
+	"suodi/wasm/meter"
+	"suodi/wasm/visit"
+)
+
+// edge runs the filters of a setup in the order in which edges do.
+type edge struct {
+	*setup
+	host  *wasm.Host
+	given abi.Given
+}
+
+// fate is what the filters do to a visit.
+type fate struct {
+	action abi.Action
+	url    string
+	by     cause
+	// failed names a filter that failed on the way.
+	failed string
+}
+
+// start returns an edge, to be closed. If it is exhausted, its limits are reached; otherwise they never are.
+func (s *setup) start(ctx context.Context, isExhausted bool) (*edge, error) {
+	host, err := wasm.NewHost(wasm.Config{
+		Slots:     1,
+		Go:        true, // Whether such modules are wanted was decided when they were pushed.
+		Meter:     meter.Options{Compiled: true},
+		Trip:      wasm.NeverTrip,
+		Unlimited: true,
+		Exhausted: isExhausted,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := host.Install(ctx, s.plan); err != nil {
+		return nil, errors.Join(fmt.Errorf("load the filters: %w", err), host.Close())
+	}
+	return &edge{setup: s, host: host, given: abi.Given{Find: s.lists.Listed}}, nil
+}
+
+func (e *edge) decide(sample *rollout.Sample) (result fate) {
+	slot := e.host.Acquire(0)
+	defer slot.Release()
+	slot.Visit = sample.Visit
+	slot.Visit.More = &e.given
+	chain := slot.Chain()
+	for place := range chain.Len() {
+		if result.meet(slot, place, chain.ParamsAt(place)) {
+			return result
+		}
+	}
+	for _, binding := range e.bound[sample.Link] {
+		place, isActive := chain.Named([]byte(binding.GetName()))
+		if isActive && result.meet(slot, place, binding.GetParams()) {
+			return result
+		}
+	}
+	return result
+}
+
+// meet passes the slot's visit to one filter, and reports whether that decides.
+func (f *fate) meet(slot *wasm.Slot, place int, params []byte) (isDecided bool) {
+	chain := slot.Chain()
+	name, filter := chain.At(place)
+	outcome := slot.Call(chain, place, params)
+	if errors.Is(outcome.Err, wasm.ErrNoInstance) { // An earlier visit broke it, which says nothing about this one.
+		outcome = slot.Explain(chain, place, params).Outcome
+	}
+	if outcome.Err != nil {
+		f.failed = name
+	}
+	if outcome.Action == abi.Pass {
+		return false
+	}
+	f.action, f.url, f.by = outcome.Action, string(outcome.URL), cause{filter: name}
+	if outcome.Err == nil && !outcome.Canary {
+		titles := filter.Manifest().Rules
+		if rule := int(slot.Rule(chain, place, params)); rule > 0 && rule <= len(titles) {
+			f.by.rule = titles[rule-1]
+		}
+	}
+	return true
+}
+
+// harmOf compares a visit's fates. Guiding somebody out of an app is ordinary, but leads nowhere in a browser.
+func harmOf(before, after fate, isInBrowser bool) (harm, cause) {
+	switch {
+	case after.failed != "" && before.failed == "":
+		return broken, cause{filter: after.failed}
+	case after.action == abi.Deny && before.action != abi.Deny:
+		return refused, after.by
+	case before.action == abi.Deny: // Anything is better.
+	case after.action == abi.Route && after.url != before.url:
+		return diverted, after.by
+	case after.action == abi.Guide && before.action != abi.Guide && isInBrowser:
+		return diverted, after.by
+	}
+	return unharmed, cause{}
+}
+
+// isInBrowser reports whether a visit comes from no app that the setup knows.
+func (s *setup) isInBrowser(v *abi.Visit) bool {
+	browser, _ := s.platforms.ByID(visit.Browser)
+	return v.App == browser.Number
+}

@@ -1,0 +1,129 @@
+package risk
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// harm is what a change does to a visit.
+type harm int
+
+const (
+	unharmed harm = iota
+	refused
+	diverted
+	broken // it meets a filter that fails
+	relabelled
+	mixed // several visits have different ones
+)
+
+// cause is the filter, and its rule if that is known, by which visits are harmed.
+type cause struct{ filter, rule string }
+
+// Finding is a reason to think that a change is a mistake, as a sentence.
+type Finding string
+
+// Join returns findings as one text.
+func Join(findings []Finding) string {
+	sentences := make([]string, len(findings))
+	for i, finding := range findings {
+		sentences[i] = string(finding)
+	}
+	return strings.Join(sentences, "; ")
+}
+
+// toll counts the harm that a change does to some visits.
+type toll struct {
+	visits int
+	// isMadeUp says that stand-ins were counted.
+	isMadeUp bool
+	harms    map[harm]int
+	causes   map[cause]int
+}
+
+func newToll(crowd crowd) *toll {
+	return &toll{visits: len(crowd.visits), isMadeUp: crowd.isMadeUp, harms: map[harm]int{}, causes: map[cause]int{}}
+}
+
+func (t *toll) add(what harm, why cause) {
+	if what != unharmed {
+		t.harms[what]++
+		t.causes[why]++
+	}
+}
+
+func (t *toll) harmed() (visits int) {
+	for _, count := range t.harms {
+		visits += count
+	}
+	return visits
+}
+
+// isHeavy reports whether more than a fifth of people are harmed. Stand-ins come from everywhere, unlike anybody's
+// visitors, so more than half of them must be.
+func (t *toll) isHeavy() bool {
+	if t.isMadeUp && t.harms[relabelled] == 0 {
+		return 2*t.harmed() > t.visits
+	}
+	return 5*t.harmed() > t.visits
+}
+
+// finding words the toll. The occasion is a clause, or empty for now.
+func (t *toll) finding(occasion string) Finding {
+	text := t.amount()
+	if occasion != "" {
+		text += "; " + occasion
+	}
+	switch why := t.mainCause(); {
+	case why.rule != "":
+		text += fmt.Sprintf("; the cause is the rule %s of the filter %s", strconv.Quote(why.rule), why.filter)
+	case why.filter != "":
+		text += "; the cause is the filter " + why.filter
+	}
+	if t.isMadeUp {
+		text += "; these visits are made up from known browsers and apps, because there are few recent ones"
+	}
+	return Finding(text)
+}
+
+func (t *toll) amount() string {
+	what := mixed
+	if len(t.harms) == 1 {
+		what = slices.Collect(maps.Keys(t.harms))[0]
+	}
+	switch what {
+	case refused:
+		return fmt.Sprintf("this change would refuse %d of %d visits by people", t.harmed(), t.visits)
+	case diverted:
+		return fmt.Sprintf("this change would divert %d of %d visits by people", t.harmed(), t.visits)
+	case broken:
+		return fmt.Sprintf("after this change a filter would fail on %d of %d visits by people", t.harmed(), t.visits)
+	case relabelled:
+		return fmt.Sprintf("this change would take %d of %d visits by people for another platform than today, so that links and rules treat them differently",
+			t.harmed(), t.visits)
+	case unharmed, mixed:
+	}
+	return fmt.Sprintf("this change would refuse, divert or fail on %d of %d visits by people", t.harmed(), t.visits)
+}
+
+func (t *toll) mainCause() cause {
+	return slices.MinFunc(slices.Collect(maps.Keys(t.causes)), func(a, b cause) int {
+		return cmp.Or(t.causes[b]-t.causes[a], cmp.Compare(a.filter, b.filter), cmp.Compare(a.rule, b.rule))
+	})
+}
+
+const onceLimited = "that happens once a limit for all visitors together is reached"
+
+func at(moment time.Time) string {
+	return fmt.Sprintf("that happens at %s UTC", moment.UTC().Format("2006-01-02 15:04"))
+}
+
+// unknown is the finding about a change that could not be forecast.
+func unknown(err error) Finding {
+	return Finding("it is unknown whether this change would refuse many visitors; " + err.Error())
+}

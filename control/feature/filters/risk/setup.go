@@ -1,0 +1,186 @@
+package risk
+
+import (
+	"slices"
+	"time"
+
+	"suodi/control/feature/filters/namedlist"
+	"suodi/control/feature/filters/staging"
+	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
+	"suodi/control/protocol/list"
+	"suodi/control/state"
+	"suodi/raftstore"
+	"suodi/wasm"
+	"suodi/wasm/abi"
+	"suodi/wasm/visit"
+)
+
+// setup is everything by which edges decide about some visits, before or after a change.
+type setup struct {
+	platforms *visit.Catalog
+	// platformsAt is the revision of their last change.
+	platformsAt link.Revision
+	plan        wasm.Plan
+	// bound has the filters that each visited link and its domain bind.
+	bound map[link.Key][]*feedpb.FilterBinding
+	lists list.Sets
+
+	// edges is how many are connected.
+	edges int
+	needs abi.Facts
+	asks  []abi.Ask
+	// rates has, by filter, the lowest of its limits that count all visits together, in visits a second.
+	rates map[string]float64
+	// texts are the rule sets and parameters, in which dates may stand.
+	texts [][]byte
+}
+
+// readSetup returns the setup for the visits to some links.
+func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedlist.Cache) (*setup, error) {
+	s := &setup{edges: edges, rates: map[string]float64{}}
+	stored, err := state.Platforms(r)
+	if err != nil {
+		return nil, err
+	}
+	s.platformsAt = state.NewestPlatform(stored)
+	if s.platforms, err = staging.Platforms(r); err != nil {
+		return nil, err
+	}
+	if s.bound, err = readBound(r, visited); err != nil {
+		return nil, err
+	}
+	if err := s.readPlan(r); err != nil {
+		return nil, err
+	}
+	s.lists, err = lists.Sets(r, s.asks)
+	return s, err
+}
+
+func readBound(r raftstore.Reader, visited []link.Key) (map[link.Key][]*feedpb.FilterBinding, error) {
+	domains, err := state.Domains(r)
+	if err != nil {
+		return nil, err
+	}
+	ofDomain := map[link.Domain][]*feedpb.FilterBinding{}
+	for _, domain := range domains {
+		ofDomain[link.Domain(domain.GetName())] = domain.GetFilters()
+	}
+	bound := map[link.Key][]*feedpb.FilterBinding{}
+	for _, key := range visited {
+		bound[key] = ofDomain[key.Domain]
+	}
+	err = state.GetLinks(r, visited, func(i int, found *link.Link) {
+		bound[visited[i]] = slices.Concat(ofDomain[visited[i].Domain], state.FromBindings(found.Filters))
+	})
+	return bound, err
+}
+
+// readPlan reads the chain, and those other filters that are bound.
+func (s *setup) readPlan(r raftstore.Reader) error {
+	chain, err := state.RunningChain(r)
+	if err != nil {
+		return err
+	}
+	for _, filter := range chain.GetBindings() {
+		binding, err := s.readFilter(r, filter)
+		if err != nil {
+			return err
+		}
+		s.plan.Chain = append(s.plan.Chain, binding)
+	}
+	isBound := s.noteBindings()
+	for _, filter := range chain.GetNamed() {
+		if !isBound[filter.GetFilter()] {
+			continue
+		}
+		binding, err := s.readFilter(r, filter)
+		if err != nil {
+			return err
+		}
+		s.plan.Named = append(s.plan.Named, binding)
+	}
+	return nil
+}
+
+// noteBindings keeps the parameters of bound filters among the texts, and returns their names.
+func (s *setup) noteBindings() (isBound map[string]bool) {
+	isBound = map[string]bool{}
+	isKept := map[string]bool{}
+	for _, bindings := range s.bound {
+		for _, binding := range bindings {
+			isBound[binding.GetName()] = true
+			if params := binding.GetParams(); !isKept[string(params)] {
+				isKept[string(params)] = true
+				s.texts = append(s.texts, params)
+			}
+		}
+	}
+	return isBound
+}
+
+func (s *setup) readFilter(r raftstore.Reader, filter *feedpb.Binding) (binding wasm.Binding, err error) {
+	name := filter.GetFilter()
+	binding = wasm.Binding{Name: name, Version: filter.GetVersion(), Params: filter.GetParams()}
+	s.texts = append(s.texts, binding.Params)
+	binding.Module, err = s.readVersion(r, name, binding.Version)
+	if canary := filter.GetCanary(); err == nil && canary != nil {
+		binding.Canary = &wasm.Canary{Version: canary.GetVersion(), Share: s.shareOf(canary)}
+		binding.Canary.Module, err = s.readVersion(r, name, canary.GetVersion())
+	}
+	return binding, err
+}
+
+// shareOf returns a canary's share of all visits, as if each edge had as many as any other.
+func (s *setup) shareOf(canary *feedpb.BindingCanary) uint32 {
+	chosen := len(canary.GetEdges())
+	if chosen == 0 {
+		return canary.GetShare()
+	}
+	return uint32(wasm.MaxShare * chosen / max(s.edges, chosen))
+}
+
+// readVersion notes what a version of a filter depends on, and returns its module.
+func (s *setup) readVersion(r raftstore.Reader, name string, number uint32) ([]byte, error) {
+	if number == 0 {
+		return state.PassModule(), nil
+	}
+	version, err := state.GetVersion(r, name, number)
+	if err != nil {
+		return nil, err
+	}
+	source, err := staging.SourceOf(r, version)
+	if err != nil {
+		return nil, err
+	}
+	s.texts = append(s.texts, source)
+	manifest := namedlist.ManifestOf(version.GetManifest())
+	s.needs |= manifest.Facts()
+	if len(version.GetManifest()) == 0 {
+		s.needs |= abi.AllFacts
+	}
+	s.asks = append(s.asks, manifest.Asked()...)
+	for _, count := range manifest.Counts {
+		if count.Limit == 0 || count.By != "" {
+			continue
+		}
+		rate := float64(count.Limit) / float64(count.Seconds)
+		if lowest, has := s.rates[name]; !has || rate < lowest {
+			s.rates[name] = rate
+		}
+	}
+	return state.Module(r, version.GetHash())
+}
+
+// hasLowerLimitThan reports whether a filter has a limit for all visits together that is new, or lower than before.
+func (s *setup) hasLowerLimitThan(before *setup) bool {
+	for name, rate := range s.rates {
+		if earlier, had := before.rates[name]; !had || rate < earlier {
+			return true
+		}
+	}
+	return false
+}
+
+// zoneOf returns the time zone of a domain.
+type zoneOf = func(link.Domain) *time.Location
