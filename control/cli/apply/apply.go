@@ -30,7 +30,9 @@ type applying struct {
 	owner              string
 	domains            command.Domains
 	dry, prune, adopt  bool
-	yes                []string          // filters to put in force although they surprise
+	caution            command.Caution
+	canary             string            // the share of visits that changed filters get; empty: all
+	percent            float64           // the same as a number
 	owned              map[string]string // the owning declaration, by thing
 	existing           *existing
 	api                *apiDescription // once something is to change
@@ -117,6 +119,9 @@ intended.
 All mistakes in the files, and all changes that the control plane would reject, are reported together before anything is
 changed. --dry-run reports them too.
 
+A change that would refuse or divert more than a fifth of people is treated as by suodi filter push: see its help. Each
+change is judged on its own, after those before it.
+
 Exit codes: 0 everything is as declared, 1 apply failed or the files have mistakes, 2 --dry-run found differences, or
 something is left to prune.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -129,6 +134,9 @@ something is left to prune.`,
 			if err := a.nameOwner(); err != nil {
 				return usage.Wrong(cmd, "%s", err)
 			}
+			if err := a.readCanary(); err != nil {
+				return usage.Wrong(cmd, "--canary: %s", err)
+			}
 			return a.run(cmd.Context())
 		},
 	}
@@ -136,12 +144,20 @@ something is left to prune.`,
 	flags.StringArrayVarP(&a.roots, "file", "f", nil, "`folder` or file to apply; the same as passing it as an argument")
 	flags.StringVar(&a.owner, "owner", "", "`name` of the declaration (default: the name of the folder or file)")
 	flags.BoolVar(&a.dry, "dry-run", false, "show what would change, without changing anything")
-	flags.StringSliceVar(&a.yes, "yes", nil, "`names` of filters to activate even if they would refuse or divert many visitors")
+	flags.StringVar(&a.canary, "canary", "", "run changed filters on a `share` of the visits, such as 5%; apply again without it to activate them")
+	a.caution.Register(cmd, "`names` of filters, lists, platforms or domains, or chain")
 	flags.BoolVar(&a.prune, "prune", false, "remove objects that belong to the declaration but are no longer in its files")
 	flags.BoolVar(&a.adopt, "adopt", false, "take over existing objects that do not belong to any declaration")
 	usage.Complete(cmd, "owner", cobra.NoFileCompletions)
-	usage.Complete(cmd, "yes", c.CompleteFilters)
+	usage.Complete(cmd, "canary", cobra.NoFileCompletions)
 	return c.Remote(cmd)
+}
+
+func (a *applying) readCanary() (err error) {
+	if a.canary != "" {
+		a.percent, err = output.ParsePercent(a.canary)
+	}
+	return err
 }
 
 var ownerPattern = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,62}$`)

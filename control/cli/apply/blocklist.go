@@ -85,7 +85,7 @@ func (d *declared) parse() (*safety.List, []*safety.LineError, int, error) {
 		kind = string(list.Guess(d.source))
 	}
 	if !list.Has(list.Kind(kind)) {
-		return nil, nil, 0, fmt.Errorf("%q is not a kind of list; use hosts, networks, words or slugs", kind)
+		return nil, nil, 0, fmt.Errorf("%q is not a kind of list; use hosts, networks, words, slugs or parts", kind)
 	}
 	return list.Kind(kind).Parse(d.source)
 }

@@ -14,6 +14,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/filters"
 	"suodi/control/cli/links"
+	"suodi/control/cli/output"
 	"suodi/control/client"
 )
 
@@ -108,11 +109,38 @@ func (a *applying) failed(c *change, err error) error {
 // change sends a request in the declaration's name, so that it cannot touch what
 // another one owns.
 func (a *applying) change(ctx context.Context, request client.Call) error {
+	_, err := a.send(ctx, request)
+	return err
+}
+
+func (a *applying) send(ctx context.Context, request client.Call) (*client.Response, error) {
 	request.Change.Owner, request.Change.DryRun = a.owner, a.trying
-	_, err := a.Session.Do(ctx, request, nil)
+	got, err := a.Session.Do(ctx, request, nil)
 	if a.trying && errors.Is(err, client.ErrDryRun) {
-		return nil
+		return &client.Response{}, nil
 	}
+	return got, err
+}
+
+// decidingKinds are those whose changes decide visits.
+var decidingKinds = []string{filterKind.name, listKind.name, "platform", "domain", "chain"}
+
+// guardedChange is change for a thing that may decide visits. It makes the request anew for each try, because a body
+// is read only once.
+func (a *applying) guardedChange(ctx context.Context, c *change, request func() client.Call) error {
+	kind, name, _ := strings.Cut(c.Thing, " ")
+	if !slices.Contains(decidingKinds, kind) {
+		return a.change(ctx, request())
+	}
+	guarded := a.caution.Send
+	if a.dry {
+		guarded = a.caution.Preview
+	}
+	_, err := guarded(a.Line, cmp.Or(name, kind), func(guard command.Guard) (*client.Response, error) {
+		call := request()
+		call.Query = guard.AddTo(call.Query)
+		return a.send(ctx, call)
+	})
 	return err
 }
 
@@ -134,7 +162,7 @@ func (a *applying) save(ctx context.Context, c *change) error {
 	if a.trying {
 		body = a.alone(body)
 	}
-	return a.change(ctx, c.declared.request(body, c.etag))
+	return a.guardedChange(ctx, c, func() client.Call { return c.declared.request(body, c.etag) })
 }
 
 func (a *applying) putLink(ctx context.Context, c *change) error {
@@ -186,33 +214,38 @@ func (a *applying) stage(ctx context.Context, c *change) error {
 	if len(a.changesOf("chain")) == 0 {
 		return nil
 	}
-	return a.push(ctx, c, url.Values{})
+	return a.change(ctx, pushOf(c, url.Values{}))
 }
 
-// putInForce pushes a filter and puts it in force everywhere, even while
+// putInForce pushes a filter and puts it in force everywhere or on trial, even while
 // another version is a canary.
 func (a *applying) putInForce(ctx context.Context, c *change) error {
 	query := url.Values{"promote": {"all"}}
-	if _, name, _ := strings.Cut(c.Thing, " "); slices.Contains(a.yes, name) {
-		query.Set("confirm", name)
+	if a.canary != "" {
+		query = url.Values{"promote": {"canary"}, "percent": {fmt.Sprint(a.percent)}}
 	}
 	if a.chain != nil && a.chain.at(c.declared.name) < 0 {
 		query.Set("chain", "no")
 	}
-	return a.push(ctx, c, query)
+	err := a.guardedChange(ctx, c, func() client.Call { return pushOf(c, query) })
+	if err == nil && a.canary != "" && !a.trying {
+		a.Say("%s is a canary on %s of visits; apply again without --canary to activate it", c.Thing, output.Percent(a.percent))
+	}
+	return err
 }
 
-func (a *applying) push(ctx context.Context, c *change, query url.Values) error {
+func pushOf(c *change, query url.Values) client.Call {
 	query.Set("forecast", "0")
-	request := client.Call{Method: http.MethodPost, Path: c.declared.path(), Query: query, Body: client.Bytes(c.declared.source, filters.MediaType(c.declared.source))}
-	return a.change(ctx, request)
+	source := c.declared.source
+	return client.Call{Method: http.MethodPost, Path: c.declared.path(), Query: query, Body: client.Bytes(source, filters.MediaType(source))}
 }
 
 // chainPath is the chain's path in the API.
 const chainPath = "/v1/chain"
 
 func (a *applying) putChain(ctx context.Context, c *change) error {
-	return a.change(ctx, client.Call{Method: http.MethodPut, Path: chainPath, Body: c.is, IfMatch: c.etag})
+	put := client.Call{Method: http.MethodPut, Path: chainPath, Body: c.is, IfMatch: c.etag}
+	return a.guardedChange(ctx, c, func() client.Call { return put })
 }
 
 // remove removes a thing that is not declared any more, if it still exists.
@@ -232,7 +265,8 @@ func (a *applying) remove(ctx context.Context, c *change) error {
 			return err
 		}
 		is["retired"] = true
-		if err := a.change(ctx, client.Call{Method: http.MethodPut, Path: path, Body: is, IfMatch: etag}); err != nil {
+		put := client.Call{Method: http.MethodPut, Path: path, Body: is, IfMatch: etag}
+		if err := a.guardedChange(ctx, c, func() client.Call { return put }); err != nil {
 			return err
 		}
 	default:

@@ -17,6 +17,7 @@ import (
 
 func chainCommand(c *command.Line) *cobra.Command {
 	var w command.Waiting
+	var caution command.Caution
 	var set, params []string
 	cmd := &cobra.Command{
 		Use: "chain", Short: "Show or set the filters that run on every visit", Args: usage.Args(),
@@ -38,7 +39,7 @@ keeps its value.`,
 			if cmd.Flags().Changed("set") || len(given) > 0 {
 				show = func(ctx context.Context) (*client.Chain, *client.Response, error) {
 					body := client.ChainFields{Filters: usage.Words(set), Params: paramsOf(given)}
-					return changeChain(ctx, c, client.PutChainRequest{Change: w.Change(), Body: body}, !cmd.Flags().Changed("set"))
+					return changeChain(ctx, c, &caution, client.PutChainRequest{Change: w.Change(), Body: body}, !cmd.Flags().Changed("set"))
 				}
 			}
 			chain, got, err := show(cmd.Context())
@@ -63,12 +64,15 @@ keeps its value.`,
 	usage.Complete(cmd, "set", cobra.NoFileCompletions)
 	usage.Complete(cmd, "params", c.CompleteBindings)
 	w.Register(cmd)
+	caution.Register(cmd, "the word `chain`")
 	return cmd
 }
 
 // changeChain changes the chain. With keepOrder the filters stay as they are, and
 // the change fails if someone else changes them at the same time.
-func changeChain(ctx context.Context, c *command.Line, change client.PutChainRequest, keepOrder bool) (*client.Chain, *client.Response, error) {
+func changeChain(
+	ctx context.Context, c *command.Line, caution *command.Caution, change client.PutChainRequest, keepOrder bool,
+) (*client.Chain, *client.Response, error) {
 	if keepOrder {
 		chain, got, err := command.Get(ctx, c, (*client.Client).GetChain)
 		if err != nil {
@@ -76,7 +80,10 @@ func changeChain(ctx context.Context, c *command.Line, change client.PutChainReq
 		}
 		change.Body.Filters, change.IfMatch = chain.Filters, got.ETag()
 	}
-	return command.Ask(ctx, c, (*client.Client).PutChain, change)
+	return command.Guarded(c, caution, "chain", func(guard command.Guard) (*client.Chain, *client.Response, error) {
+		change.Strict, change.Confirm = guard.Strict, guard.Confirm
+		return command.Ask(ctx, c, (*client.Client).PutChain, change)
+	})
 }
 
 // paramsOf returns the parameters of bindings by their filters' names.

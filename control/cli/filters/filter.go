@@ -20,7 +20,7 @@ func canaryVisits(edges []string, percent float64) string {
 }
 
 // Command returns the command filter.
-func Command(c *command.Line) *cobra.Command {
+func Command(c *command.Line, readDeclared ReadDeclared) *cobra.Command {
 	cmd := c.Remote(usage.Group("filter", "Manage filters, the rules that decide what visitors get",
 		`Manage filters, the rules that decide what visitors get.
 
@@ -32,32 +32,51 @@ use rollback.
 The first rule with a matching condition applies:
 
   name: campaign
+  paths: all                    # also where no link is; default: only visits to links
   rules:
     - when: visit.referrer_host == "rival.example"
-      then: deny                # or guide, route, allow; log only counts
+      then: deny                # or guide, route, allow, pass; log only counts
+      status: 451               # or 403, 404, 410; 503 shows a maintenance page
       reason: {en: Not for you, zh: 不对外开放}
     - when: visit.os == "android" && !(visit.country in ["CN", "ZZ"])  # ZZ: unknown
       then: route
-      to: https://play.google.com/store/apps/details?id=org.example&{query}
+      to: https://play.google.com/store/apps/details?id=org.example&{query}   # or myapp://open
     - when: '"spring" in link.tags'
       then: deny
-      limit: 500/hour           # only visits over the limit; also by: address, or exact: true
-    - when: visit.path.startsWith("/docs/")
+      limit: 500/hour           # only visits over the limit
+      by: address               # or network; without it, all visitors share the limit
+    - when: visit.path.matches("^/p/([0-9]+)-")
       then: route
-      to: https://docs.example.org/{path.2-}   # without /docs/
+      to: https://shop.example.org/product/{1}   # or {path.2-}: the path without /p/
+      status: 301               # or 302, 303, 307, 308
+    - when: visit.platform == "wechat"
+      then: pass                # on to the link's own destination
+      add: {utm_source: wechat}
+      headers: {X-Robots-Tag: noindex}
 
 More conditions:
 
-  "miniprogram" in visit.platforms      visit.platform == "wechat"
-  visit.hour >= 22 || visit.hour < 6    visit.weekday >= 6
+  "miniprogram" in visit.platforms      visit.platform == "wechat" && visit.app_version < "8.0.30"
+  "ai-training" in visit.platforms      visit.os == "ios" && visit.os_version <= "16.3"
+  visit.hour >= 22 || visit.hour < 6    visit.weekday >= 6 && visit.minute < 30
   20261001 <= visit.date && visit.date <= 20261007
-  visit.device == "desktop" && visit.browser == "Chrome" && visit.visitor % 100 < 5
+  weekday(visit.time, "Europe/Berlin") == 7 && hour(visit.time, "Europe/Berlin") == 2
+  visit.browser_family == "Chrome" && visit.browser_version < "100"
+  hash(visit.cookie("uid")) % 100 < 5   visit.device == "desktop"
   visit.language.startsWith("zh")       visit.query.value("utm_source") == "微信"
-  visit.header("X-Cdn-Country") == "DE" visit.cookie("variant") == "b"
+  int(visit.header("X-Score")) < 10     visit.cookie("variant") == "b"
   inCIDR(visit.ip, "203.0.113.0/24")    visit.asn == 64500
-  visit.user_agent.contains("Scrapy")   visit.referrer_host in lists.competitors`))
-	cmd.AddCommand(newCommand(c), buildCommand(c), fmtCommand(c), testCommand(c), runCommand(c), pushCommand(c), promoteCommand(c), rollbackCommand(c), deleteCommand(c),
-		listCommand(c), showCommand(c), statusCommand(c), historyCommand(c), versionsCommand(c), diffCommand(c), sourceCommand(c), chainCommand(c))
+  visit.user_agent.contains("Scrapy")   visit.referrer_host in lists.competitors
+  visit.user_agent in lists.crawlers    # a list of the kind parts finds names within a text
+
+AI agents are the platforms ai-training, ai-search and ai-assistant. A crawler can be
+refused, but otherwise gets what people get.`))
+	cmd.AddCommand(
+		newCommand(c), buildCommand(c), fmtCommand(c), testCommand(c, readDeclared), runCommand(c), tryCommand(c),
+		pushCommand(c), promoteCommand(c), rollbackCommand(c), deleteCommand(c),
+		listCommand(c), showCommand(c), statusCommand(c), historyCommand(c), versionsCommand(c), diffCommand(c), sourceCommand(c),
+		chainCommand(c), guardCommand(c),
+	)
 	return cmd
 }
 
@@ -68,7 +87,7 @@ func printFilter(c *command.Line, got *client.Response, f *client.Filter) error 
 		return c.WriteAnswer(got)
 	}
 	in := "no version is active"
-	if f.Current == 0 && f.Staged == 0 && f.Canary == nil && f.Newest > 0 {
+	if f.Current == 0 && f.Staged == 0 && f.Canary == nil && f.Halted == nil && f.Newest > 0 {
 		in += fmt.Sprintf(", so the filter lets every visit through; `suodi filter promote %s --version %d` activates the newest version", f.Name, f.Newest)
 	}
 	if f.Current > 0 {
@@ -81,6 +100,9 @@ func printFilter(c *command.Line, got *client.Response, f *client.Filter) error 
 		in += fmt.Sprintf(", version %d is staged; `suodi filter promote %s` activates it", f.Staged, f.Name)
 	}
 	c.Say("%s: %s", f.Name, in)
+	if f.Halted != nil {
+		c.Say("%s: %s", f.Name, output.Printable(describeHalt(f.Halted)))
+	}
 	if f.Current > 0 && f.Chain == 0 && f.Bound.Links == 0 && len(f.Bound.Domains) == 0 {
 		c.Say("suodi: the filter does not run anywhere yet: it is not in the chain (`suodi filter chain`), and no link or domain uses it")
 	}
@@ -112,11 +134,31 @@ func listCommand(c *command.Line) *cobra.Command {
 				if f.Canary != nil {
 					canary = fmt.Sprintf("%d on %s", f.Canary.Version, canaryVisits(f.Canary.Edges, f.Canary.Percent))
 				}
+				if f.Halted != nil {
+					canary = fmt.Sprintf("%d halted", f.Halted.Version)
+				}
 				rows = append(rows, []string{f.Name, output.NumberOrDash(f.Current), output.NumberOrDash(f.Staged), canary, output.NumberOrDash(f.Chain), boundTo(f), onEdges(f)})
 			}
-			return c.Table("NAME", "ACTIVE", "STAGED", "CANARY", "CHAIN", "USED BY", "EDGES").Write(rows)
+			err = c.Table("NAME", "ACTIVE", "STAGED", "CANARY", "CHAIN", "USED BY", "EDGES").Write(rows)
+			sayHalts(c, list.Filters)
+			return err
 		},
 	}
+}
+
+func sayHalts(c *command.Line, filters []client.Filter) {
+	for i := range filters {
+		if halted := filters[i].Halted; halted != nil {
+			c.Say("%s: %s", filters[i].Name, output.Printable(describeHalt(halted)))
+		}
+	}
+}
+
+func describeHalt(halted *client.Halted) string {
+	if halted == nil {
+		return ""
+	}
+	return fmt.Sprintf("version %d was halted %s: %s", halted.Version, output.Time(halted.At), halted.Reason)
 }
 
 // maxBound is where the API stops counting the links that bind a filter.

@@ -17,7 +17,7 @@ type promoteFlags struct {
 	maxChange   string
 	minVisits   int
 	version     int
-	yes         string
+	caution     command.Caution
 	named       bool
 	command.Waiting
 }
@@ -33,9 +33,7 @@ allow. Promoting it again activates it everywhere, or on other visits. With --ve
 you can activate any version that is still stored; ` + "`suodi filter versions NAME`" + `
 lists them.
 
-A version that would refuse or divert more than a fifth of recent visits by people (or,
-without enough visits, most known browsers and apps), or that was halted as a canary, is
-only activated everywhere if you pass the filter's name as --yes.`,
+` + aboutGuard,
 		Example: `  suodi filter promote campaign
   suodi filter promote campaign --canary 5%
   suodi filter promote campaign --version 3
@@ -46,8 +44,15 @@ only activated everywhere if you pass the filter's name as --yes.`,
 			if err != nil {
 				return err
 			}
-			moved, got, err := command.Ask(cmd.Context(), c, (*client.Client).PromoteFilter, client.PromoteFilterRequest{Name: args[0], Change: f.Change(), Body: body})
-			return printMoved(c)(moved, got, unconfirmed(c, err, args[0], false))
+			request := client.PromoteFilterRequest{Name: args[0], Change: f.Change(), Body: body}
+			moved, got, err := command.Guarded(c, &f.caution, args[0], func(guard command.Guard) (*client.Filter, *client.Response, error) {
+				request.Strict = guard.Strict
+				if guard.Confirm != "" {
+					request.Body.Confirm = &guard.Confirm
+				}
+				return command.Ask(cmd.Context(), c, (*client.Client).PromoteFilter, request)
+			})
+			return printMoved(c)(moved, got, withForecast(c, err, false))
 		},
 	}
 	flags := cmd.Flags()
@@ -57,13 +62,12 @@ only activated everywhere if you pass the filter's name as --yes.`,
 	flags.StringVar(&f.maxChange, "max-change", "", "halt the canary if a verdict's `share` of visits differs from the active version's by more than this (default 10%)")
 	flags.IntVar(&f.minVisits, "min-visits", 0, "`visits` that each of the two versions needs before they are compared (default 100)")
 	flags.IntVar(&f.version, "version", 0, "`number` of the version (default: the canary, else the staged one)")
-	flags.StringVar(&f.yes, "yes", "", yesUsage)
+	f.caution.Register(cmd, "the filter's `name`")
 	flags.BoolVar(&f.named, "named", false, "do not append a new filter to the chain; it runs only for links and domains that use it")
 	for _, name := range []string{"canary", "max-failures", "max-change", "min-visits", "version"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
 	usage.Complete(cmd, "canary-edges", c.CompleteEdges)
-	usage.Complete(cmd, "yes", c.CompleteFilters)
 	f.Register(cmd)
 	return cmd
 }
@@ -72,9 +76,6 @@ only activated everywhere if you pass the filter's name as --yes.`,
 func (f *promoteFlags) fields(cmd *cobra.Command) (fields client.PromoteFields, err error) {
 	if f.named {
 		fields.Chain = new(false)
-	}
-	if f.yes != "" {
-		fields.Confirm = &f.yes
 	}
 	if cmd.Flags().Changed("version") {
 		if fields.Version = &f.version; f.version < 1 {
@@ -121,10 +122,16 @@ func rollbackCommand(c *command.Line) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "rollback NAME", Short: "End a filter's canary, or return to the previous version", Args: usage.Args("the filter's name"),
 		Long: `End a filter's canary if there is one. Otherwise, return to the previously active
-version; if there is none, the filter is deactivated and lets every visit through.`,
+version; if there is none, the filter is deactivated and lets every visit through.
+If a canary was halted, the first rollback only says so, and leaves the active version.`,
 		ValidArgsFunction: c.CompleteFilters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return printMoved(c)(command.Ask(cmd.Context(), c, (*client.Client).RollbackFilter, client.RollbackFilterRequest{Name: args[0], Change: w.Change()}))
+			request := client.RollbackFilterRequest{Name: args[0], Change: w.Change()}
+			moved, got, err := command.Ask(cmd.Context(), c, (*client.Client).RollbackFilter, request)
+			if err == nil && moved.Halted != nil && !c.JSON {
+				c.Say("%s: %s", moved.Name, output.Printable(moved.Note))
+			}
+			return printMoved(c)(moved, got, err)
 		},
 	}
 	w.Register(cmd)

@@ -26,7 +26,7 @@ type pushFlags struct {
 	name                 string
 	promote, named       bool
 	canary               string
-	yes                  string
+	caution              command.Caution
 	forecast, noForecast bool
 	command.Waiting
 }
@@ -41,9 +41,7 @@ manifest of a module is read from the manifest.json next to it, if there is one.
 If an edge is connected, a forecast shows which recent visits the version would
 have handled differently.
 
-With --promote, a version that would refuse or divert more than a fifth of recent
-visits by people is only activated if you pass the filter's name as --yes. Without
-enough visits, this applies to rule sets that would refuse most known browsers and apps.`,
+` + aboutGuard,
 		Example: `  suodi filter push rules.yaml
   suodi filter push rules.yaml --promote
   suodi filter push filter.wasm --canary 5%
@@ -54,7 +52,7 @@ enough visits, this applies to rule sets that would refuse most known browsers a
 			if err != nil {
 				return err
 			}
-			return pushFilter(c, cmd, args[0], request)
+			return pushFilter(c, cmd, args[0], request, &f.caution)
 		},
 	}
 	flags := cmd.Flags()
@@ -62,11 +60,10 @@ enough visits, this applies to rule sets that would refuse most known browsers a
 	flags.BoolVar(&f.promote, "promote", false, "also activate it everywhere")
 	flags.StringVar(&f.canary, "canary", "", "also activate it for a `share` of the visits, such as 5%")
 	flags.BoolVar(&f.named, "named", false, "with --promote or --canary: do not append a new filter to the chain; it runs only for links and domains that use it")
-	flags.StringVar(&f.yes, "yes", "", "with --promote or --canary: "+yesUsage)
+	f.caution.Register(cmd, "with --promote or --canary: the filter's `name`")
 	flags.BoolVar(&f.forecast, "forecast", false, "if no forecast is possible, explain why")
 	flags.BoolVar(&f.noForecast, "no-forecast", false, "do not show the forecast")
 	usage.Complete(cmd, "name", c.CompleteFilters)
-	usage.Complete(cmd, "yes", c.CompleteFilters)
 	usage.Complete(cmd, "canary", cobra.NoFileCompletions)
 	f.Register(cmd)
 	return cmd
@@ -74,7 +71,7 @@ enough visits, this applies to rule sets that would refuse most known browsers a
 
 // request returns the request that the flags describe.
 func (f *pushFlags) request(cmd *cobra.Command) (client.PushFilterRequest, error) {
-	request := client.PushFilterRequest{Name: f.name, Confirm: f.yes, Change: f.Change()}
+	request := client.PushFilterRequest{Name: f.name, Change: f.Change()}
 	var err error
 	switch {
 	case f.promote && f.canary != "":
@@ -83,7 +80,7 @@ func (f *pushFlags) request(cmd *cobra.Command) (client.PushFilterRequest, error
 		err = usage.Wrong(cmd, "--forecast and --no-forecast cannot be used together; choose one")
 	case f.named && !f.promote && f.canary == "":
 		err = usage.Wrong(cmd, "--named needs --promote or --canary; otherwise, pass it to `suodi filter promote`")
-	case f.yes != "" && !f.promote && f.canary == "":
+	case len(f.caution.Yes) > 0 && !f.promote && f.canary == "":
 		err = usage.Wrong(cmd, "--yes needs --promote or --canary; nothing else needs confirmation")
 	case f.promote:
 		request.Promote = "all"
@@ -105,7 +102,7 @@ func (f *pushFlags) request(cmd *cobra.Command) (client.PushFilterRequest, error
 	return request, err
 }
 
-func pushFilter(c *command.Line, cmd *cobra.Command, file string, request client.PushFilterRequest) error {
+func pushFilter(c *command.Line, cmd *cobra.Command, file string, request client.PushFilterRequest, caution *command.Caution) error {
 	source, err := readSource(c, file)
 	if err != nil {
 		return err
@@ -120,16 +117,21 @@ func pushFilter(c *command.Line, cmd *cobra.Command, file string, request client
 	if err != nil {
 		return err
 	}
-	bar := c.Progress("pushing "+request.Name, len(source))
-	request.Body = client.Bytes(source, MediaType(source))
-	request.Body.Reader = &output.Reader{Reader: bytes.NewReader(source), Tell: bar.Show}
-	f, got, err := s.PushFilter(cmd.Context(), request)
-	bar.End()
+	f, got, err := command.Guarded(c, caution, request.Name, func(guard command.Guard) (*client.Filter, *client.Response, error) {
+		request.Confirm = guard.Confirm
+		request.Strict = caution.Strict || guard.Strict && request.Promote != "" // Nobody is asked about a staged version.
+		bar := c.Progress("pushing "+request.Name, len(source))
+		defer bar.End()
+		request.Body = client.Bytes(source, MediaType(source))
+		request.Body.Reader = &output.Reader{Reader: bytes.NewReader(source), Tell: bar.Show}
+		f, got, err := s.PushFilter(cmd.Context(), request)
+		return f, got, s.Explain(err)
+	})
 	if p := (*client.Problem)(nil); errors.As(err, &p) && p.Status == http.StatusUnprocessableEntity && IsMistake(p) {
 		return command.Refuse(p, DescribeMistakes(p, file))
 	}
 	if err != nil {
-		return unconfirmed(c, s.Explain(err), request.Name, request.Forecast == "0")
+		return withForecast(c, err, request.Forecast == "0")
 	}
 	if err := printFilter(c, got, f); err != nil {
 		return err

@@ -3,9 +3,8 @@ package filters
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -18,7 +17,6 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
-	"suodi/control/client"
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
@@ -102,7 +100,7 @@ func runFilter(c *command.Line, cmd *cobra.Command, file string, f *tryFlags) er
 		return err
 	}
 	if err := loadTrial(c, t, file, catalog); err != nil {
-		return err
+		return withPlatformHint(err, f.cluster)
 	}
 	if t.params, err = abi.CanonicalParams(t.admitted.Manifest.Params, []byte(f.params)); err != nil {
 		return usage.Wrong(cmd, "--params: %s", err)
@@ -118,6 +116,7 @@ func runFilter(c *command.Line, cmd *cobra.Command, file string, f *tryFlags) er
 		c.Say("the filter reads %s without declaring it, so it is always empty, here and on edges; add it to needs in %s", strings.Join(report.Undeclared, ", "), guest.ManifestFile)
 	}
 	report.Platform, report.Platforms = platformID(catalog, t.visit.Platform), catalog.IDs(t.visit.Platforms)
+	report.describeVisitor(t.visit)
 	return printTrial(c, report)
 }
 
@@ -135,25 +134,11 @@ func (f *tryFlags) findLists(ctx context.Context, c *command.Line, t *trial) err
 			c.Say("the list %s is empty here; add --cluster to use the cluster's lists", ask.List)
 			continue
 		}
-		l, _, err := command.Ask(ctx, c, (*client.Client).GetList, client.GetListRequest{Name: ask.List})
-		if missing := (*client.Problem)(nil); errors.As(err, &missing) && missing.Status == http.StatusNotFound {
-			c.Say("the cluster has no list %s, so it is treated as empty", ask.List)
-			continue
-		}
+		set, err := clusterList(ctx, c, ask.List)
 		if err != nil {
 			return err
 		}
-		page, _, err := command.Ask(ctx, c, (*client.Client).ListListEntries, client.ListListEntriesRequest{Name: ask.List, Limit: 1_000_000})
-		if err != nil {
-			return err
-		}
-		var text strings.Builder
-		for _, e := range page.Entries {
-			text.WriteString(e.Entry + "\n")
-		}
-		if sets[name], err = list.Kind(l.Kind).Set([]byte(text.String())); err != nil {
-			return err
-		}
+		sets[name] = set
 	}
 	t.visit.More.(*abi.Given).Find = sets.Listed
 	return nil
@@ -174,7 +159,7 @@ func loadTrial(c *command.Line, t *trial, file string, catalog *visit.Catalog) e
 		warn(c, file, fieldErrors(set.Module.Warnings))
 		t.module, t.own = set.Module.Wasm, true
 	}
-	if t.admitted, err = meter.Admit(t.module, meter.Options{}); err != nil {
+	if t.admitted, err = meter.Admit(t.module, meter.Options{Compiled: t.own}); err != nil {
 		return fmt.Errorf("%s is not a valid filter: %w", t.file, err)
 	}
 	return nil
@@ -244,7 +229,9 @@ func (f *tryFlags) visit(cmd *cobra.Command, catalog *visit.Catalog) (*abi.Visit
 	if err := rollout.Classify(catalog, v); err != nil {
 		return nil, err
 	}
-	visit.NewClock(location).Fill(v, at.Unix())
+	clock := visit.NewClock(location)
+	clock.Fill(v, at.Unix())
+	clock.FillMinute(v, at.Unix())
 	v.Hash = visit.Hash([16]byte{}, []byte(f.host+"/"+f.slug), v.IP, v.UserAgent)
 	v.Visitor = visit.Hash([16]byte{}, nil, v.IP, v.UserAgent)
 	return v, nil
@@ -298,14 +285,57 @@ func (r *trialReport) lines() [][2]string {
 	return [][2]string{
 		{"verdict", verdict},
 		{"leads to", r.URL},
+		{"answer", describeAnswer(r.Answer)},
 		{"code", codeText(r.Code)},
 		{"reason", describeReason(r.Reason)},
 		{"rule", describeRule(r.Rule, r.RuleName)},
 		{"class", string(r.Class)},
 		{"visitor", r.Platform + " (" + strings.Join(r.Platforms, ", ") + ")"},
+		{"browser", r.describeBrowser()},
+		{"versions", r.describeVersions()},
 		{"fuel", fuel},
 		{"time", took},
 	}
+}
+
+// describeVisitor adds the names and versions by which rules know the visitor.
+func (r *trialReport) describeVisitor(v *abi.Visit) {
+	r.Browser, r.BrowserFamily = string(v.Browser), string(v.BrowserFamily)
+	r.BrowserVersion, r.OSVersion, r.AppVersion = string(v.BrowserVersion), string(v.OSVersion), string(v.AppVersion)
+}
+
+func (r *trialReport) describeBrowser() string {
+	if r.Browser == r.BrowserFamily {
+		return r.Browser
+	}
+	return r.Browser + ", of the family " + r.BrowserFamily
+}
+
+func (r *trialReport) describeVersions() string {
+	var known []string
+	for _, version := range [][2]string{{"app", r.AppVersion}, {"system", r.OSVersion}, {"browser", r.BrowserVersion}} {
+		if version[1] != "" {
+			known = append(known, version[0]+" "+version[1])
+		}
+	}
+	return strings.Join(known, ", ")
+}
+
+func describeAnswer(answer *rollout.Answer) string {
+	if answer == nil {
+		return ""
+	}
+	var parts []string
+	if answer.Status != 0 {
+		parts = append(parts, fmt.Sprint("status ", answer.Status))
+	}
+	if answer.Added != "" {
+		parts = append(parts, "adds "+answer.Added)
+	}
+	for _, name := range slices.Sorted(maps.Keys(answer.Headers)) {
+		parts = append(parts, name+": "+answer.Headers[name])
+	}
+	return strings.Join(parts, "; ")
 }
 
 func codeText(code uint32) string {

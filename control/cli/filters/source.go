@@ -84,7 +84,9 @@ func fieldErrors(mistakes []*rules.Error) (fields []client.FieldError) {
 // warn prints warnings about conditions that never hold, or always do.
 func warn(c *command.Line, file string, warnings []client.FieldError) {
 	for _, w := range warnings {
-		c.Say("%s:%s: warning: %s", nameFile(file), strings.TrimPrefix(w.Location, "body:"), output.Printable(w.Message))
+		if w.Location != command.AboutVisits { // Those have been shown with the change.
+			c.Say("%s:%s: warning: %s", nameFile(file), strings.TrimPrefix(w.Location, "body:"), output.Printable(w.Message))
+		}
 	}
 }
 

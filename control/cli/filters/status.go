@@ -80,7 +80,7 @@ func showFilter(c *command.Line, f *client.Filter) error {
 		{"filter", f.Name},
 		{"active", inForce(f)},
 		{"runs", runs(f)},
-		{"canary", describeCanary(f.Canary)},
+		{"canary", cmp.Or(describeCanary(f.Canary), describeHalt(f.Halted))},
 		{"staged", staged},
 		{"note", f.Note},
 		{"edges", onEdges(f)},

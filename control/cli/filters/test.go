@@ -3,6 +3,8 @@ package filters
 import (
 	"context"
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,6 +20,7 @@ import (
 
 // testReport is the JSON output of filter test.
 type testReport struct {
+	File   string       `json:"file,omitempty"` // among several
 	Name   string       `json:"name"`
 	Passed int          `json:"passed"`
 	Failed int          `json:"failed"`
@@ -34,25 +37,40 @@ type testResult struct {
 	Got    string `json:"got,omitempty"`
 }
 
-func testCommand(c *command.Line) *cobra.Command {
-	cluster := false
+// testFlags are the flags of filter test.
+type testFlags struct{ cluster, strict bool }
+
+func testCommand(c *command.Line, readDeclared ReadDeclared) *cobra.Command {
+	f := &testFlags{}
 	cmd := &cobra.Command{
-		Use: "test FILE", Short: "Compile a rule set and run its tests locally; - reads standard input", Args: usage.Args("the file with the rule set"),
-		Long: `Compile a rule set and run its tests, as a push would. The exit code is 1 if a test
-fails. No control plane is needed: the platforms are the ones built into this program.
-To use the cluster's platforms, including any that admins have added, add --cluster.`,
-		Example:           "  suodi filter test rules.yaml\n  suodi filter test rules.yaml --cluster --json",
+		Use: "test FILE|FOLDER...", Short: "Compile rule sets and run their tests locally; - reads standard input",
+		Long: `Compile rule sets and run their tests, as a push would. The exit code is 1 if one has a
+mistake or a test fails. No control plane is needed: the platforms are the ones built into
+this program. To use the cluster's platforms, including any that admins have added, add
+--cluster.
+
+A folder, or several files, are read as apply reads them: rules can use the platforms that
+are declared there, and are checked against the declared lists. Each finding is one line,
+FILE:LINE:COLUMN: error: MESSAGE, or an annotation in GitHub Actions.`,
+		Example:           "  suodi filter test rules.yaml\n  suodi filter test rules.yaml --cluster --json\n  suodi filter test config/ --strict",
 		ValidArgsFunction: completeFiles("yaml", "yml"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return testRules(cmd.Context(), c, args[0], cluster)
+			if len(args) == 0 {
+				return usage.Args("the file with the rule set")(cmd, args)
+			}
+			if info, err := os.Stat(args[0]); len(args) == 1 && (err != nil || !info.IsDir()) {
+				return testRules(cmd.Context(), c, args[0], f)
+			}
+			declared, err := readDeclared(args)
+			if err != nil {
+				return err
+			}
+			return testDeclared(cmd.Context(), c, declared, f)
 		},
 	}
-	registerCluster(cmd, &cluster)
+	cmd.Flags().BoolVar(&f.cluster, "cluster", false, "use the cluster's platforms instead of the built-in ones")
+	cmd.Flags().BoolVar(&f.strict, "strict", false, "fail for warnings too")
 	return cmd
-}
-
-func registerCluster(cmd *cobra.Command, cluster *bool) {
-	cmd.Flags().BoolVar(cluster, "cluster", false, "use the cluster's platforms instead of the built-in ones")
 }
 
 // catalog returns the built-in platforms, or the cluster's.
@@ -63,7 +81,7 @@ func catalog(ctx context.Context, c *command.Line, cluster bool) (*visit.Catalog
 	return platforms.Catalog(ctx, c)
 }
 
-func testRules(ctx context.Context, c *command.Line, file string, cluster bool) error {
+func testRules(ctx context.Context, c *command.Line, file string, f *testFlags) error {
 	source, err := readSource(c, file)
 	if err != nil {
 		return err
@@ -71,13 +89,13 @@ func testRules(ctx context.Context, c *command.Line, file string, cluster bool) 
 	if IsModule(source) {
 		return fmt.Errorf("%s is a module: only rule sets have tests; `suodi filter run` runs it on a visit", nameFile(file))
 	}
-	catalog, err := catalog(ctx, c, cluster)
+	catalog, err := catalog(ctx, c, f.cluster)
 	if err != nil {
 		return err
 	}
 	set, err := rollout.Compile(source, catalog)
 	if err != nil {
-		return Mistaken(file, "", err)
+		return withPlatformHint(Mistaken(file, "", err), f.cluster)
 	}
 	failures, err := set.Test(ctx)
 	if err != nil {
@@ -85,7 +103,18 @@ func testRules(ctx context.Context, c *command.Line, file string, cluster bool) 
 	}
 	report := reportTests(set, failures)
 	report.Warnings = fieldErrors(set.Module.Warnings)
-	return printTests(c, file, report)
+	if err := printTests(c, file, report); err != nil || !f.strict || len(report.Warnings) == 0 {
+		return err
+	}
+	return fmt.Errorf("%s has %s", report.Name, output.Count(len(report.Warnings), "warning"))
+}
+
+// withPlatformHint says where else a platform may be that is not built in.
+func withPlatformHint(err error, isOfCluster bool) error {
+	if isOfCluster || !strings.Contains(err.Error(), "unknown platform") {
+		return err
+	}
+	return fmt.Errorf("%w\nfor platforms that admins have added, add --cluster; `suodi filter test FOLDER` knows those declared in the folder", err)
 }
 
 // reportTests returns the results of all tests, given the failures in the order

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"suodi/control/feature/filters/rollout"
 	"suodi/wasm"
 	"suodi/wasm/abi"
 	"suodi/wasm/guest"
@@ -44,6 +45,15 @@ type trialReport struct {
 	Platforms []string     `json:"platforms"`
 	Fuel      int64        `json:"fuel"`
 	FuelLimit int64        `json:"fuel_limit"`
+	// Answer is nil if the verdict has no details.
+	Answer *rollout.Answer `json:"answer,omitempty"`
+
+	Browser        string `json:"browser,omitempty"`
+	BrowserFamily  string `json:"browser_family,omitempty"`
+	BrowserVersion string `json:"browser_version,omitempty"`
+	OSVersion      string `json:"os_version,omitempty"`
+	AppVersion     string `json:"app_version,omitempty"`
+
 	// Nanoseconds is the median over Calls.
 	Nanoseconds float64 `json:"nanoseconds,omitempty"`
 	Calls       int     `json:"calls"`
@@ -71,7 +81,7 @@ func (t *trial) run(ctx context.Context) (report *trialReport, err error) {
 	report = &trialReport{
 		File: t.file, Name: manifest.Name, Action: e.Action.String(), URL: string(e.URL), Code: e.Code, Rule: e.Rule, RuleName: e.RuleName,
 		Erred: e.Erred, Class: t.admitted.Class, Fail: abi.FailOpen, Fuel: min(e.Fuel, t.admitted.Fuel), FuelLimit: t.admitted.Fuel,
-		Nanoseconds: float64(e.Took), Calls: 1,
+		Nanoseconds: float64(e.Took), Calls: 1, Answer: rollout.AnswerOf(&e.Outcome),
 	}
 	if manifest.Fail != "" {
 		report.Fail = manifest.Fail
@@ -121,7 +131,7 @@ func (t *trial) explain(host *wasm.Host) wasm.Explanation {
 	defer slot.Release()
 	slot.Visit = *t.visit
 	e := slot.Explain(slot.Chain(), 0, t.params)
-	e.URL = slices.Clone(e.URL)
+	e.URL, e.Added = slices.Clone(e.URL), slices.Clone(e.Added)
 	return e
 }
 

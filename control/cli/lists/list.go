@@ -17,11 +17,13 @@ import (
 
 // Command returns the command list.
 func Command(c *command.Line) *cobra.Command {
-	cmd := c.Remote(usage.Group("list", "Manage lists of hosts, networks, words or slugs for rules",
-		`Manage lists of hosts, networks, words or slugs for rules, up to a million entries each. Rules use them like this:
+	cmd := c.Remote(usage.Group("list", "Manage lists of hosts, networks, words, slugs or parts for rules",
+		`Manage lists of hosts, networks, words or slugs for rules, up to a million entries each, or of parts that are
+found anywhere in a text, up to 64 KiB together. Rules use them like this:
 
   visit.referrer_host in lists.competitors
   visit.ip in lists.datacentres
+  visit.user_agent in lists.crawlers
   visit.query.value("utm_source") in lists.partners
 
 A change to a list takes effect within a second, without a new version of the rules.`))
@@ -44,6 +46,7 @@ A change to a list takes effect within a second, without a new version of the ru
 
 func putCommand(c *command.Line) *cobra.Command {
 	r := client.PutListRequest{}
+	var caution command.Caution
 	cmd := &cobra.Command{
 		Use: "put NAME [FILE]", Short: "Create or replace a list from a file with one entry per line; - reads standard input",
 		Long: `Create or replace a list from a file with one entry per line, or from a URL. Invalid lines are reported and
@@ -65,17 +68,21 @@ skipped. The name can contain lower-case letters, digits and _; rules refer to t
 					return err
 				}
 			}
-			r.Name, r.Body = args[0], client.Bytes(text, "text/plain")
-			saved, got, err := command.Ask(cmd.Context(), c, (*client.Client).PutList, r)
+			saved, got, err := command.Guarded(c, &caution, args[0], func(guard command.Guard) (*client.SavedList, *client.Response, error) {
+				r.Name, r.Body = args[0], client.Bytes(text, "text/plain")
+				r.Strict, r.Confirm = guard.Strict, guard.Confirm
+				return command.Ask(cmd.Context(), c, (*client.Client).PutList, r)
+			})
 			return say(c, saved, got, err)
 		},
 	}
-	cmd.Flags().StringVar(&r.Kind, "kind", "", "`kind` of entries: hosts (with their subdomains), networks, words or slugs (default: the list's current kind, or detected from the lines)")
+	cmd.Flags().StringVar(&r.Kind, "kind", "", "`kind` of entries: hosts (with their subdomains), networks, words, slugs or parts (default: the list's current kind, or detected from the lines)")
 	cmd.Flags().StringVar(&r.URL, "url", "", "`URL` to fetch the list from regularly; it can be on the nodes' private network")
 	cmd.Flags().IntVar(&r.Minutes, "minutes", 60, "fetch the list every `n` minutes")
-	usage.Complete(cmd, "kind", cobra.FixedCompletions([]string{"hosts", "networks", "words", "slugs"}, cobra.ShellCompDirectiveNoFileComp))
+	usage.Complete(cmd, "kind", cobra.FixedCompletions([]string{"hosts", "networks", "words", "slugs", "parts"}, cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "url", cobra.NoFileCompletions)
 	usage.Complete(cmd, "minutes", cobra.NoFileCompletions)
+	caution.Register(cmd, "the list's `name`")
 	return cmd
 }
 
@@ -95,7 +102,8 @@ func say(c *command.Line, l *client.SavedList, got *client.Response, err error) 
 }
 
 func editCommand(c *command.Line, use, short, example string, body func([]string) client.PatchListInput) *cobra.Command {
-	return &cobra.Command{
+	var caution command.Caution
+	cmd := &cobra.Command{
 		Use: use, Short: short, Example: example, ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) < 2 {
@@ -104,10 +112,15 @@ func editCommand(c *command.Line, use, short, example string, body func([]string
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			saved, got, err := command.Ask(cmd.Context(), c, (*client.Client).EditList, client.EditListRequest{Name: args[0], Body: body(args[1:])})
+			saved, got, err := command.Guarded(c, &caution, args[0], func(guard command.Guard) (*client.SavedList, *client.Response, error) {
+				edit := client.EditListRequest{Name: args[0], Body: body(args[1:]), Strict: guard.Strict, Confirm: guard.Confirm}
+				return command.Ask(cmd.Context(), c, (*client.Client).EditList, edit)
+			})
 			return say(c, saved, got, err)
 		},
 	}
+	caution.Register(cmd, "the list's `name`")
+	return cmd
 }
 
 func showCommand(c *command.Line) *cobra.Command {
@@ -155,15 +168,20 @@ func historyCommand(c *command.Line) *cobra.Command {
 
 func undoCommand(c *command.Line) *cobra.Command {
 	r := client.UndoListRequest{}
+	var caution command.Caution
 	cmd := &cobra.Command{
 		Use: "undo NAME", Short: "Undo the last change to a list, or several changes", Args: usage.Args("the list's name"), ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Name = args[0]
-			saved, got, err := command.Ask(cmd.Context(), c, (*client.Client).UndoList, r)
+			saved, got, err := command.Guarded(c, &caution, r.Name, func(guard command.Guard) (*client.SavedList, *client.Response, error) {
+				r.Strict, r.Confirm = guard.Strict, guard.Confirm
+				return command.Ask(cmd.Context(), c, (*client.Client).UndoList, r)
+			})
 			return say(c, saved, got, err)
 		},
 	}
 	cmd.Flags().IntVar(&r.From, "from", 0, "`number` of the oldest change to undo, as shown in the history; all later ones are undone too")
 	usage.Complete(cmd, "from", cobra.NoFileCompletions)
+	caution.Register(cmd, "the list's `name`")
 	return cmd
 }

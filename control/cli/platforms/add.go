@@ -22,6 +22,7 @@ func addCommand(c *command.Line) *cobra.Command {
 	var order int
 	var match, packages []string
 	w := &command.Waiting{}
+	caution := &command.Caution{}
 	cmd := &cobra.Command{
 		Use: "add ID", Short: "Add a platform that links can allow or guard against", Args: usage.Args("the platform's id"),
 		Long: `Add a platform that links can allow or guard against. When the command returns, every connected edge recognises it.
@@ -51,7 +52,7 @@ If --match is given more than once, one match is enough. Case matters.`,
 			case err == nil && existing["retired"] != true:
 				return fmt.Errorf("the platform %s already exists; change it with `suodi apply`, or run `suodi platform retire %s` first", args[0], args[0])
 			}
-			return putPlatform(cmd.Context(), c, s, args[0], client.Call{Change: w.Change(), IfMatch: etag, Body: map[string]any{
+			return putPlatform(cmd.Context(), c, caution, args[0], client.Call{Change: w.Change(), IfMatch: etag, Body: map[string]any{
 				"zh": cmp.Or(zh, en), "en": cmp.Or(en, zh), "kind": kind, "order": order, "match": ways, "packages": usage.Words(packages),
 			}})
 		},
@@ -64,6 +65,7 @@ If --match is given more than once, one match is enough. Case matters.`,
 	flags.StringArrayVar(&match, "match", nil, "`TOKEN[+TOKEN]` in the platform's user agents; can be repeated")
 	flags.StringSliceVar(&packages, "package", nil, "`names` of the platform's Android packages, separated by commas")
 	w.Register(cmd)
+	caution.Register(cmd, "the platform's `id`")
 	for _, name := range []string{"name-zh", "name-en", "order", "match", "package"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
@@ -89,6 +91,7 @@ func parseAlternative(text string) (alternative visit.Alternative) {
 
 func retireCommand(c *command.Line) *cobra.Command {
 	w := &command.Waiting{}
+	caution := &command.Caution{}
 	cmd := &cobra.Command{
 		Use: "retire ID", Short: "Retire a platform", Args: usage.Args("the platform's id"),
 		Long:              "Retire a platform: it no longer matches any visitor, and links can no longer use it. Its number stays reserved, and `suodi platform add` restores it.",
@@ -103,20 +106,24 @@ func retireCommand(c *command.Line) *cobra.Command {
 				return s.Explain(err)
 			}
 			fields["retired"] = true
-			return putPlatform(cmd.Context(), c, s, args[0], client.Call{Change: w.Change(), IfMatch: etag, Body: fields})
+			return putPlatform(cmd.Context(), c, caution, args[0], client.Call{Change: w.Change(), IfMatch: etag, Body: fields})
 		},
 	}
 	w.Register(cmd)
+	caution.Register(cmd, "the platform's `id`")
 	return cmd
 }
 
 // putPlatform creates or replaces a platform.
-func putPlatform(ctx context.Context, c *command.Line, s *command.Session, id string, put client.Call) error {
+func putPlatform(ctx context.Context, c *command.Line, caution *command.Caution, id string, put client.Call) error {
 	put.Method, put.Path = http.MethodPut, platformPath(id)
 	var now client.Platform
-	got, err := s.Do(ctx, put, &now)
+	got, err := caution.Send(c, id, func(guard command.Guard) (*client.Response, error) {
+		put.Query = guard.AddTo(nil)
+		return c.Do(ctx, put, &now)
+	})
 	if err != nil {
-		return s.Explain(err)
+		return err
 	}
 	c.TellBehind(got)
 	switch {
