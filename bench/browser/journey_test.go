@@ -40,6 +40,7 @@ func TestBrowser(t *testing.T) {
 		{"read only", desk, readOnly},
 		{"change rules", look{width: 1440, height: 950, language: "en", dark: true}, changeRules},
 		{"change rules", phone.in("zh"), changeRules},
+		{"guard lists", phone.in("zh"), guardLists},
 		{"import a file", desk, importFile},
 		{"import a file", phone.in("zh"), importFile},
 		{"live code", phone.in("zh"), liveCode},

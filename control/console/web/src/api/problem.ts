@@ -62,4 +62,10 @@ export const isSlugReserved = (error: unknown): boolean => (error as Problem | u
 /** The change is made only when it is requested again with a confirmation. */
 export const needsConfirmation = (error: unknown): boolean => (error as Problem | undefined)?.type === unconfirmed;
 
+/** How the change that needs a confirmation would harm many visitors, in sentences. */
+export const risksOf = (error: unknown): string[] =>
+	((error as Problem | undefined)?.errors ?? [])
+		.filter(({ location }) => location === 'visits')
+		.map(({ message }) => sentence(message ?? ''));
+
 export const statusOf = (error: unknown): number => (error as Problem | undefined)?.status ?? 0;

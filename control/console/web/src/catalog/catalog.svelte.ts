@@ -6,6 +6,8 @@ import { language, words } from '../text/language.svelte';
 /** What people look for instead of a platform's own name. */
 const called = words<Record<string, string>>({ en: { ios: 'iPhone, iPad' }, zh: { ios: 'iPhone、iPad' } });
 
+const aiAgents = ['ai-training', 'ai-search', 'ai-assistant'];
+
 class Catalog {
 	platforms: Platform[] = $state.raw([]);
 	domains: Domain[] = $state.raw([]);
@@ -33,6 +35,13 @@ class Catalog {
 	/** The default domain. */
 	get main(): Domain | undefined {
 		return this.domains.find((d) => d.default) ?? this.domains[0];
+	}
+
+	/** The platforms that people may have, by which links allow visitors. */
+	get ofPeople(): string[] {
+		return this.platforms
+			.filter(({ kind, id }) => kind !== 'crawler' && !aiAgents.includes(id))
+			.map(({ id }) => id);
 	}
 
 	/** The apps among the platforms, which may block links in their browsers. */

@@ -1,17 +1,19 @@
 <script lang="ts">
 	import { escapeControls } from '../text/format';
 	import Icon from './Icon.svelte';
+	import type { IconName } from './icons';
 
 	/** Chooses a file. The browser's own field would speak the browser's language, and look like none of ours. */
 	interface Props {
 		label: string;
 		accept: string;
+		icon?: IconName;
 		/** The name of the file that is in use. */
 		chosen?: string | undefined;
 		disabled?: boolean;
 		onfile: (file: File) => unknown;
 	}
-	let { label, accept, chosen, disabled = false, onfile }: Props = $props();
+	let { label, accept, icon = 'picture', chosen, disabled = false, onfile }: Props = $props();
 
 	function choose(input: HTMLInputElement): void {
 		const file = input.files?.[0];
@@ -31,7 +33,7 @@
 			{disabled}
 			onchange={(event) => choose(event.currentTarget)}
 		/>
-		<Icon name="picture" />{label}
+		<Icon name={icon} />{label}
 	</label>
 	{#if chosen}<span class="second clip">{escapeControls(chosen)}</span>{/if}
 </span>

@@ -55,6 +55,8 @@ const things: Record<string, string> = {
 	canary: '试用',
 	certificate: '证书',
 	chain: '规则顺序',
+	guard: '风险改动的确认方式',
+	risk: '有风险的改动',
 	chunk: '文件',
 	cluster: '集群升级',
 	customers: '客户',

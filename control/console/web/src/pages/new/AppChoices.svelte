@@ -19,7 +19,7 @@
 
 	let allowOpen = $state(false);
 
-	const platforms = $derived(catalog.platforms.filter(({ kind }) => kind !== 'crawler').map(({ id }) => id));
+	const platforms = $derived(catalog.ofPeople);
 	const names = (ids: string[]) => listed(ids.map((id) => catalog.name(id)));
 
 	$effect(() => {

@@ -73,11 +73,13 @@
 			</p>{/if}
 	{:else}
 		<h2 id="guard">{w().uncertain(version)}</h2>
-		<p class="second">{surprise.detail}</p>
+		{#each surprise.reasons as reason (reason)}<p class="second">{escapeControls(reason)}</p>{/each}
 	{/if}
 	<div class="ways">
 		<Button kind="main" onclick={onkeep}>{current ? w().keepVersion(current) : w().notNow}</Button>
-		{#if ontry}<Button kind="second" busy={busy === 'canary'} onclick={ontry}>{w().tryOn()}</Button>{/if}
+		{#if ontry && surprise.way !== 'canary'}<Button kind="second" busy={busy === 'canary'} onclick={ontry}>
+				{w().tryOn()}
+			</Button>{/if}
 	</div>
 	<form
 		onsubmit={(event) => {
@@ -86,8 +88,8 @@
 		}}
 	>
 		<Field label={w().typeName} placeholder={name} bind:value={typed} maxlength={63} />
-		<Button kind="tool" type="submit" disabled={typed.trim() !== name} busy={busy !== '' && busy !== 'canary'}>
-			{w().useNow}
+		<Button kind="tool" type="submit" disabled={typed.trim() !== name} busy={busy === surprise.way}>
+			{surprise.way === 'canary' ? w().tryOn() : w().useNow}
 		</Button>
 	</form>
 </section>

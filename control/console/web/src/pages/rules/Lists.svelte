@@ -1,17 +1,24 @@
 <script lang="ts">
 	import { untrack } from 'svelte';
 	import { api, onceKey, type Schemas } from '../../api/client';
-	import { errorMessage, statusOf } from '../../api/problem';
+	import { errorMessage, risksOf, statusOf } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls, number } from '../../text/format';
+	import Confirm from './Confirm.svelte';
 	import { rulesWords as w } from './words';
 
 	/** A list that the rules ask: its entries can be added, found, removed and taken back here. */
-	let { name, onchange }: { name: string; onchange: () => void } = $props();
+	interface Props {
+		name: string;
+		/** The rules look for names within a text, so that a new list is one of parts. */
+		holdsParts: boolean;
+		onchange: () => void;
+	}
+	let { name, holdsParts, onchange }: Props = $props();
 
 	/** null: there is none; undefined: that is not known yet. */
 	let list: Schemas['ListBody'] | null | undefined = $state.raw();
@@ -47,10 +54,19 @@
 		return () => clearTimeout(timer);
 	});
 
-	async function change(what: string, asked: Promise<{ data?: Schemas['SavedList']; error?: unknown }>) {
+	/** What a request says about its risk. */
+	type Guard = { strict: true; confirm?: string };
+	type Send = (query: Guard) => Promise<{ data?: Schemas['SavedList']; error?: unknown }>;
+
+	/** Makes the change again that needs a confirmation. */
+	let confirm: () => Promise<void> = $state.raw(async () => {});
+	const risks = $derived(risksOf(wrong));
+
+	async function change(what: string, send: Send, guard: Guard = { strict: true }) {
 		busy = what;
-		const { data, error } = await settle<{ data?: Schemas['SavedList']; error?: unknown }>(asked);
+		const { data, error } = await settle<{ data?: Schemas['SavedList']; error?: unknown }>(send(guard));
 		[busy, wrong, bad] = ['', error, data?.bad ?? []];
+		confirm = () => change(what, send, { ...guard, confirm: name });
 		if (data) {
 			toasts.show(w().lists.changed(name, data.entries), what === 'undo' ? undefined : () => void undo());
 			more = '';
@@ -58,23 +74,23 @@
 			await read();
 		}
 	}
-	const header = () => ({ 'Idempotency-Key': onceKey() });
-	const undo = () => change('undo', api.POST('/v1/lists/{name}/undo', { params: { path, header: header() } }));
-	const edit = (body: Schemas['PatchListInputBody']) =>
-		api.PATCH('/v1/lists/{name}', { params: { path, header: header() }, body });
-	const make = () =>
+	const params = (query: Guard) => ({ path, query, header: { 'Idempotency-Key': onceKey() } });
+	const undo = () => change('undo', (query) => api.POST('/v1/lists/{name}/undo', { params: params(query) }));
+	const edit = (query: Guard, body: Schemas['PatchListInputBody']) =>
+		api.PATCH('/v1/lists/{name}', { params: params(query), body });
+	const make = (query: Guard, added: string[]) =>
 		api.PUT('/v1/lists/{name}', {
-			params: { path, header: header() },
+			params: { ...params(query), query: { ...query, ...(holdsParts ? { kind: 'parts' } : {}) } },
 			headers: { 'Content-Type': 'text/plain' },
-			body: more,
+			body: added.join('\n'),
 			bodySerializer: (body) => body as string,
 		});
 	/** Making a list would replace the entries of one that somebody else has made meanwhile. */
-	const add = () =>
-		change(
-			'add',
-			edit({ add: entries }).then((done) => (done.response.status === 404 ? make() : done)),
-		);
+	const add = (added: string[]) =>
+		change('add', async (query) => {
+			const done = await edit(query, { add: added });
+			return done.response.status === 404 ? make(query, added) : done;
+		});
 </script>
 
 <section>
@@ -86,12 +102,14 @@
 	{#if list?.problem}<Note kind="bad">{escapeControls(list.problem)}</Note>{/if}
 	{#if !list?.url}
 		<Field label={w().lists.add} bind:value={more} lines code />
-		<Button kind="second" disabled={!entries.length} busy={busy === 'add'} onclick={add}>
+		<Button kind="second" disabled={!entries.length} busy={busy === 'add'} onclick={() => add(entries)}>
 			{w().lists.addNow(entries.length)}
 		</Button>
 	{/if}
 	{#each bad as line (line)}<Note kind="bad">{escapeControls(line)}</Note>{/each}
-	{#if wrong}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
+	{#if risks.length}
+		<Confirm {name} {risks} busy={busy !== ''} onconfirm={confirm} />
+	{:else if wrong}<Note kind="bad">{errorMessage(wrong)}</Note>{/if}
 	{#if list?.entries}
 		<Field label={w().lists.find} type="search" bind:value={search} />
 		<ul>
@@ -104,7 +122,7 @@
 							kind="bare"
 							icon="close"
 							label={w().lists.remove(one.entry)}
-							onclick={() => change('remove', edit({ remove: [one.entry] }))}
+							onclick={() => change('remove', (query) => edit(query, { remove: [one.entry] }))}
 						/>{/if}
 				</li>
 			{/each}

@@ -1,7 +1,7 @@
 <script lang="ts">
 	import { untrack } from 'svelte';
 	import { api, onceKey, type Platform, type Schemas } from '../../api/client';
-	import { errorMessage } from '../../api/problem';
+	import { errorMessage, risksOf } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { ifMatch, isTaken } from '../../api/version';
 	import { toasts } from '../../app/toast.svelte';
@@ -11,6 +11,7 @@
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
 	import { common } from '../../text/common';
+	import Confirm from './Confirm.svelte';
 	import { platformWords as w } from './platformWords';
 
 	/** Edits a platform; null: adds one. */
@@ -50,8 +51,13 @@
 	);
 	const found = $derived(agent && lines(tokens).some((token) => agent.includes(token)));
 
-	async function save(retired = was?.retired ?? false) {
+	/** Whether the change that needs a confirmation retires the platform. */
+	let retires = false;
+	const risks = $derived(risksOf(error));
+
+	async function save(retired = was?.retired ?? false, confirm?: string) {
 		busy = true;
+		retires = retired;
 		const body = {
 			kind: kind as Schemas['PlatformFields']['kind'],
 			en: en || zh || id,
@@ -62,8 +68,9 @@
 			packages: lines(packages),
 		};
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(was) };
+		const query = { strict: true, ...(confirm ? { confirm } : {}) };
 		const { data, error: wrong } = await settle(
-			api.PUT('/v1/platforms/{id}', { params: { path: { id: id.trim() }, header }, body }),
+			api.PUT('/v1/platforms/{id}', { params: { path: { id: id.trim() }, header, query }, body }),
 		);
 		busy = false;
 		error = data ? undefined : wrong;
@@ -101,7 +108,9 @@
 			code
 			optional
 		/>{/if}
-	{#if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
+	{#if risks.length}
+		<Confirm name={id.trim()} {risks} {busy} onconfirm={() => save(retires, id.trim())} />
+	{:else if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#snippet actions()}
 		{#if was}<Button kind="bare" onclick={() => save(!was.retired)}>
 				{was.retired ? w().again : w().retire}

@@ -1,7 +1,7 @@
 <script lang="ts">
 	import { onMount, untrack } from 'svelte';
 	import { api, type Schemas } from '../../api/client';
-	import { errorMessage } from '../../api/problem';
+	import { errorMessage, sentence } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
@@ -11,6 +11,7 @@
 	import Empty from '../../parts/Empty.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
+	import { escapeControls, moment } from '../../text/format';
 	import Deployment from './Deployment.svelte';
 	import Draft from './Draft.svelte';
 	import Guard from './Guard.svelte';
@@ -18,6 +19,7 @@
 	import History from './History.svelte';
 	import Lists from './Lists.svelte';
 	import Platforms from './Platforms.svelte';
+	import Replay from './Replay.svelte';
 	import { Rules, type Way } from './rules.svelte';
 	import TryOut from './TryOut.svelte';
 	import { watch } from './watch';
@@ -171,6 +173,11 @@
 						onconfirm={(typed) => rules?.surprise && deploy(rules.surprise.way, rules, filter, typed)}
 					/>
 				{/if}
+				{#if filter?.halted}
+					<Note kind="bad" title={w().wasHalted(filter.halted.version, moment(filter.halted.at))}>
+						{escapeControls(sentence(filter.halted.reason))}
+					</Note>
+				{/if}
 				{#if filter?.note}<Note>{filter.note}</Note>{/if}
 				{#if rules.text !== undefined}
 					<TryOut
@@ -183,10 +190,16 @@
 					/>
 				{/if}
 				{#each listNames as listName (listName)}
-					<Lists name={listName} onchange={recheck} />
+					{@const holdsParts = new RegExp(`user_agent\\s+in\\s+lists\\.${listName}\\b`).test(
+						rules.text ?? '',
+					)}
+					<Lists name={listName} {holdsParts} onchange={recheck} />
 				{/each}
 				{#if filter}
 					<Deployment {filter} busy={rules.busy} ondeploy={deploy} />
+				{/if}
+				{#if rules.text !== undefined}
+					{#key rules}<Replay name={rules.effectiveName} source={rules.text} valid={rules.valid} />{/key}
 				{/if}
 			</aside>
 		</div>

@@ -43,6 +43,15 @@
 		}),
 	);
 	let shown = $state(false);
+	const action = $derived(verdict?.action === 'pass' && verdict.rule ? 'passedOn' : (verdict?.action ?? ''));
+	const details = $derived.by(() => {
+		const { status, added, headers = {} } = verdict?.answer ?? {};
+		return [
+			...(status ? [`${w().answer.status} ${status}`] : []),
+			...(added ? [`${w().answer.added} ${added}`] : []),
+			...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
+		];
+	});
 
 	$effect(() => {
 		const hour = Number.parseInt(form.hour, 10);
@@ -102,7 +111,7 @@
 	</div>
 	<div class="verdict" role="status">
 		{#if verdict}
-			<h2 class:bad={verdict.error}>{verdict.error ? w().broke : w().verdicts[verdict.action]}</h2>
+			<h2 class:bad={verdict.error}>{verdict.error ? w().broke : w().verdicts[action]}</h2>
 			{#if verdict.error}
 				<p class="second">{escapeControls(verdict.error)}</p>
 			{:else if verdict.rule}
@@ -111,6 +120,7 @@
 						? ` → ${escapeControls(verdict.url)}`
 						: ''}
 				</p>
+				{#each details as detail (detail)}<p class="hint clip">{escapeControls(detail)}</p>{/each}
 			{/if}
 		{:else if !valid}
 			<p class="soft">{w().firstRight}</p>

@@ -1,7 +1,7 @@
 // A filter's rules in the editor: the stored versions, the draft, the API's checks of it, and
 // deployment.
 import { api, onceKey, type Problem, type Schemas } from '../../api/client';
-import { needsConfirmation, statusOf } from '../../api/problem';
+import { needsConfirmation, risksOf, statusOf } from '../../api/problem';
 import { settle } from '../../api/settle';
 import { ifMatch } from '../../api/version';
 import { keep, recall } from '../../app/draft';
@@ -15,7 +15,7 @@ export type Way = 'canary' | 'all' | 'promote' | 'back';
 /** Why a version is put in force only when its filter's name is typed. */
 export interface Surprise {
 	way: Way;
-	detail: string;
+	reasons: string[];
 	forecast: Schemas['Forecast'] | undefined;
 }
 
@@ -236,13 +236,16 @@ export class Rules {
 		if (way === 'back') {
 			asked = api.POST('/v1/filters/{name}/rollback', { params: { path, header } });
 		} else if (way === 'promote') {
-			asked = api.POST('/v1/filters/{name}/promote', { params: { path, header }, body: confirmed });
+			asked = api.POST('/v1/filters/{name}/promote', {
+				params: { path, header, query: { strict: true } },
+				body: confirmed,
+			});
 		} else {
 			asked = api.POST('/v1/filters/{name}', {
 				params: {
 					path,
 					header: { ...header, 'Content-Type': 'application/yaml' },
-					query: { promote: way, ...confirmed },
+					query: { promote: way, strict: true, ...confirmed },
 				},
 				headers: { 'Content-Type': 'application/yaml' },
 				body: sent ?? '',
@@ -258,9 +261,10 @@ export class Rules {
 		}
 		if (needsConfirmation(error)) {
 			const { detail, errors } = error as Problem;
+			const risks = risksOf(error);
 			this.surprise = {
 				way,
-				detail: detail ?? '',
+				reasons: risks.length ? risks : [detail ?? ''],
 				forecast: (errors?.[0]?.value as Surprise['forecast']) ?? undefined,
 			};
 			return false;
@@ -271,6 +275,10 @@ export class Rules {
 			return false;
 		}
 		this.filter = data;
+		if (way === 'back' && seen?.halted && data.halted) {
+			// The first rollback after a halt only says that the trial is over, which this user has seen.
+			return this.go(way, data);
+		}
 		if (pushes) {
 			this.newest = sent ?? '';
 			this.base = data.newest;

@@ -42,6 +42,7 @@ export const rulesWords = words({
 		address: 'IP',
 		verdicts: {
 			pass: 'No rule applies: the visit continues',
+			passedOn: 'The visit continues',
 			allow: 'Let through',
 			deny: 'Refused with a reason',
 			guide: 'Asked to use a browser',
@@ -116,6 +117,11 @@ export const rulesWords = words({
 		otherVisitors: 'Others',
 		blamed: 'Most of them by this rule:',
 		uncertain: (v: number) => `Version ${v} may be a mistake`,
+		risky: 'This may be a mistake, so nothing was changed',
+		typeToChange: (name: string) => `To change it anyway, type ${name}`,
+		changeAnyway: 'Change it anyway',
+		wasHalted: (v: number, when: string) => `The trial of version ${v} was ended automatically, ${when}`,
+		answer: { status: 'status', added: 'adds' },
 		keepVersion: (v: number) => `Keep version ${v}`,
 		notNow: 'Do not use it yet',
 		typeName: 'To use it anyway, type the name of the rules',
@@ -133,7 +139,7 @@ export const rulesWords = words({
 		},
 		lists: {
 			has: (n: number, kind: string) =>
-				`${number(n)} ${{ hosts: 'hosts, including their subdomains', networks: 'networks', words: 'words', slugs: 'links' }[kind] ?? kind}. Changes take effect within a second, without a new version of the rules.`,
+				`${number(n)} ${{ hosts: 'hosts, including their subdomains', networks: 'networks', words: 'words', slugs: 'links', parts: 'parts, found anywhere in a text' }[kind] ?? kind}. Changes take effect within a second, without a new version of the rules.`,
 			none: 'This list does not exist yet. Add an entry to create it.',
 			add: 'New entries, one per line',
 			addNow: (n: number) => (n === 1 ? 'Add 1 entry' : `Add ${number(n)} entries`),
@@ -179,6 +185,7 @@ export const rulesWords = words({
 		address: 'IP',
 		verdicts: {
 			pass: '没有规则决定，继续访问',
+			passedOn: '继续访问',
 			allow: '放行',
 			deny: '拒绝并说明原因',
 			guide: '提示用浏览器打开',
@@ -236,6 +243,11 @@ export const rulesWords = words({
 		otherVisitors: '其他',
 		blamed: '主要是这条规则：',
 		uncertain: (v: number) => `第 ${v} 版可能有问题`,
+		risky: '这样改可能有问题，还没有改动',
+		typeToChange: (name: string) => `确定要改，请输入 ${name}`,
+		changeAnyway: '仍然修改',
+		wasHalted: (v: number, when: string) => `第 ${v} 版的试用已自动撤回（${when}）`,
+		answer: { status: '状态码', added: '加上' },
 		keepVersion: (v: number) => `继续用第 ${v} 版`,
 		notNow: '先不启用',
 		typeName: '确定要这样，请输入规则的名称',
@@ -253,7 +265,7 @@ export const rulesWords = words({
 		},
 		lists: {
 			has: (n: number, kind: string) =>
-				`${number(n)} 个${{ hosts: '域名，含子域名', networks: '网段', words: '词', slugs: '短链后缀' }[kind] ?? kind}。改动一秒内生效，规则不用改。`,
+				`${number(n)} 个${{ hosts: '域名，含子域名', networks: '网段', words: '词', slugs: '短链后缀', parts: '片段，出现在文字中即可' }[kind] ?? kind}。改动一秒内生效，规则不用改。`,
 			none: '这个名单还不存在，所以里面什么都没有。',
 			add: '添加，每行一个',
 			addNow: (n: number) => `添加 ${number(n)} 条`,
@@ -281,8 +293,8 @@ tests:
     expect: pass
 `;
 
-/** What a decision such as "deny" or "route to https://…" means for a visitor. */
+/** What a decision such as "deny", "deny 451" or "route to https://…" means for a visitor. */
 export function outcome(decision: string): string {
-	const [verdict = '', , url] = decision.split(' ');
-	return [rulesWords().outcomes[verdict] ?? verdict, verdict === 'route' && url].filter(Boolean).join(' ');
+	const [verdict = '', ...details] = decision.replace(/^route to /, 'route ').split(' ');
+	return [rulesWords().outcomes[verdict] ?? verdict, ...(verdict === 'broken' ? [] : details)].join(' ');
 }

@@ -168,7 +168,7 @@
 				<Tiles
 					label={fieldName('allow')}
 					bind:chosen={form.allow}
-					all={catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id)}
+					all={catalog.ofPeople}
 					first={popularPlatforms()}
 					low
 				/>

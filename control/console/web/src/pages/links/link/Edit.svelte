@@ -62,7 +62,7 @@
 	let busy = $state(false);
 	let failed: unknown = $state.raw();
 
-	const others = $derived(catalog.platforms.filter((p) => p.kind !== 'crawler').map((p) => p.id));
+	const others = $derived(catalog.ofPeople);
 	const changed = $derived(differing(base, values));
 	/** For those who connect other programs. */
 	const technical = ['external_id'];
