@@ -3506,6 +3506,9 @@ type Payloads struct {
 type Place struct {
 	// Clicks by bots, not included in "people".
 	Bots int `json:"bots"`
+	// Average number of distinct people per day of the period; absent: unknown, or less
+	// than one.
+	DailyVisitors int `json:"daily_visitors,omitempty"`
 	// People's clicks on each day, for at most 100 links. Only the last 62 days are kept,
 	// so the list ends with the period, but may begin later.
 	Days   []int  `json:"days"`
@@ -3532,8 +3535,7 @@ type Place struct {
 	Unlinked bool `json:"unlinked,omitempty"`
 	// Value of the orders after refunds, by currency.
 	Values []Value `json:"values"`
-	// Average number of distinct people per day of the period; absent: unknown, or less
-	// than one.
+	// The same average without the days before the first click.
 	Visitors int `json:"visitors,omitempty"`
 	// Visitors are an estimate, within about 2%: a day had more than 1,024.
 	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
@@ -4530,16 +4532,18 @@ type Step struct {
 
 type Sum struct {
 	// Clicks by bots, not included in "people".
-	Bots   int `json:"bots"`
-	Orders int `json:"orders"`
+	Bots int `json:"bots"`
+	// Average number of distinct people per day of the period; absent: unknown, or less
+	// than one.
+	DailyVisitors int `json:"daily_visitors,omitempty"`
+	Orders        int `json:"orders"`
 	// People's clicks.
 	People int `json:"people"`
 	// How many of these orders were reported only by browsers or postbacks.
 	Unconfirmed int `json:"unconfirmed,omitempty"`
 	// Value of the orders after refunds, by currency.
 	Values []Value `json:"values"`
-	// Average number of distinct people per day of the period; absent: unknown, or less
-	// than one.
+	// The same average without the days before the first click.
 	Visitors int `json:"visitors,omitempty"`
 	// Visitors are an estimate, within about 2%: a day had more than 1,024.
 	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`

@@ -27,7 +27,7 @@ func (g *groupVisit) answerCode() flow {
 	for i := 0; group == nil && i < len(g.skipped); i++ {
 		group = g.findGroup(g.skipped[i]) // the visitor took a place when it was first shown
 	}
-	if group == nil && (g.hasTopics || g.topic != 0) {
+	if group == nil && (g.hasTopics || g.topic != 0) && string(g.ask) != askOpen {
 		return g.answerNoCode()
 	}
 	codeURL := g.record.Destination()
@@ -52,9 +52,6 @@ func (g *groupVisit) answerCode() flow {
 // answerNoCode answers a visitor whose page has promised the code of a branch's group, of which there is none after
 // all. The link's destination is no such group, and must not pass for one.
 func (g *groupVisit) answerNoCode() flow {
-	if string(g.ask) == askOpen {
-		return g.redirectToPage(g.topic)
-	}
 	g.response.setBody("image/svg+xml", []byte(page.NoCode[g.language()]))
 	return g.send(statusOK, cacheNever, outcomeGroupCode)
 }

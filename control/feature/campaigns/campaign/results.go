@@ -51,7 +51,8 @@ type Results struct {
 type Sum struct {
 	People      uint64  `json:"people" doc:"People's clicks."`
 	Bots        uint64  `json:"bots" doc:"Clicks by bots, not included in \"people\"."`
-	Visitors    uint64  `json:"visitors,omitempty" doc:"Average number of distinct people per day of the period; absent: unknown, or less than one."`
+	Visitors    uint64  `json:"daily_visitors,omitempty" doc:"Average number of distinct people per day of the period; absent: unknown, or less than one."`
+	SinceFirst  uint64  `json:"visitors,omitempty" doc:"The same average without the days before the first click."`
 	Estimated   bool    `json:"visitors_estimated,omitempty" doc:"Visitors are an estimate, within about 2%: a day had more than 1,024."`
 	Orders      uint64  `json:"orders"`
 	Unconfirmed uint64  `json:"unconfirmed,omitempty" doc:"How many of these orders were reported only by browsers or postbacks."`
@@ -151,15 +152,23 @@ type Step struct {
 
 // Count adds up the clicks of some days.
 func Count(days []Day) (sum Sum) {
+	sinceFirst := 0
 	for _, d := range days {
 		sum.People += d.People
 		sum.Bots += d.Bots
 		sum.Visitors += d.Visitors
 		sum.Estimated = sum.Estimated || d.Estimated
+		if sum.People > 0 {
+			sinceFirst++
+		}
 	}
-	count := uint64(max(len(days), 1))
-	sum.Visitors = (sum.Visitors + count/2) / count
+	sum.Visitors, sum.SinceFirst = average(sum.Visitors, len(days)), average(sum.Visitors, sinceFirst)
 	return sum
+}
+
+func average(total uint64, days int) uint64 {
+	count := uint64(max(days, 1))
+	return (total + count/2) / count
 }
 
 // groupSource matches the source of a visit from a group: the slug of its live code, a dot and its number. If there is

@@ -80,12 +80,12 @@
 		{/if}
 	{/if}
 	{@render compared(w().people, now.people, before.people)}
-	{#if now.visitors && hidesVisitors(results)}
+	{#if now.daily_visitors && hidesVisitors(results)}
 		{#if !shared}
-			{@render explained(visitorsTitle, number(now.visitors), w().hints.visitors_hidden?.[0], true)}
+			{@render explained(visitorsTitle, number(now.daily_visitors), w().hints.visitors_hidden?.[0], true)}
 		{/if}
-	{:else if now.visitors || !now.people}
-		{@render compared(visitorsTitle, now.visitors ?? 0, before.visitors, 0, now.visitors_estimated)}
+	{:else if now.daily_visitors || !now.people}
+		{@render compared(visitorsTitle, now.daily_visitors ?? 0, before.daily_visitors, 0, now.visitors_estimated)}
 	{/if}
 	{#if connect && (showsOrders || !results.goal)}
 		<div>
