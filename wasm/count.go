@@ -73,7 +73,7 @@ type Counted struct {
 // isOver has a limit count the visit, once, and reports whether the visit is over it. If it only peeks, the visit is
 // not counted.
 func (s *Slot) isOver(c *counting, peek bool) (over bool, err error) {
-	if s.host.config.Exhausted && c.Limit > 0 && c.By == "" {
+	if c.Limit > 0 && c.By == "" && c.Rate() <= s.host.config.Traffic {
 		return true, nil
 	}
 	if s.host.now == nil || c.Limit == 0 {

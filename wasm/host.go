@@ -33,8 +33,9 @@ type Config struct {
 	Trip TripLimits
 	// Unlimited says that no limit of a filter is ever reached, as for visits of some time ago.
 	Unlimited bool
-	// Exhausted says that every limit which counts all visits together has been reached, as it may be some day.
-	Exhausted bool
+	// Traffic is a number of visits a second that there may be some day. Limits for all visits together that let no
+	// more through count as reached.
+	Traffic float64
 	// Now is the clock that Trip uses; nil means time.Now.
 	Now func() time.Time
 }

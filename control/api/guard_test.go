@@ -79,6 +79,9 @@ func riskyChanges() map[string]riskyChange {
 		n.push("x?promote=all", oneRule(`when: visit.ip in lists.bad, then: deny`)).want(201)
 	}
 	named := func(n *node) { n.push("x?promote=all&chain=no&confirm=x", everybody).want(201) }
+	limits := func(all string) string {
+		return oneRule(`when: visit.slug == "rare", then: deny, limit: 10/hour`) + `  - {when: "true", then: deny, limit: ` + all + "}\n"
+	}
 	soon := time.Now().UTC().AddDate(2, 0, 0).Truncate(time.Minute)
 	return map[string]riskyChange{
 		"a large canary": {
@@ -97,9 +100,13 @@ func riskyChanges() map[string]riskyChange {
 				soon.Format(time.RFC3339), soon.Add(time.Minute).Format(time.RFC3339))),
 			"x", "that happens at " + soon.Format("2006-01-02 15:04"),
 		},
+		"a limit beside a lower one": {
+			func(n *node) { n.push("x?promote=all&confirm=x", limits("9000/second")).want(201) },
+			"POST", "/v1/filters/x?promote=all", limits("1/second"), "x", "once a limit",
+		},
 		"a guide for browsers": {nil, "POST", "/v1/filters/x?promote=all", oneRule(`when: "true", then: guide`), "x", "divert 200 of 200"},
 		"an entry of a list":   {listed, "PATCH", "/v1/lists/bad", `{"add":["0.0.0.0/0"]}`, "bad", "refuse 200 of 200"},
-		"a whole list":         {listed, "PUT", "/v1/lists/bad", "198.51.0.0/18\n", "bad", "refuse 64 of 200"},
+		"a whole list":         {listed, "PUT", "/v1/lists/bad", "198.51.0.0/18\n198.51.99.7\n", "bad", "refuse 65 of 200"},
 		"undoing a repair": {
 			func(n *node) {
 				listed(n)
@@ -203,6 +210,14 @@ func TestHarmlessChangesPassAStrictGuard(t *testing.T) {
 	n.push("x?promote=all", limited+"# a comment\n").want(201)
 	n.do("PATCH", "/v1/lists/bad", `{"add":["192.0.2.0/24"]}`).want(200)
 	n.push("x?promote=all", strings.Replace(limited, "100/", "10/", 1)).problem(409, "once a limit")
+}
+
+func TestGuardSaysWhenEdgesDoNotTell(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	e := n.connect("e")
+	e.set(func() { e.busy = true })
+	n.do("PUT", "/v1/platforms/mango?strict=true", `{"en":"Mango","kind":"app","match":["Mango/"]}`).problem(409, "it is unknown whether")
 }
 
 func TestWithoutVisitsKnownBrowsersStandIn(t *testing.T) {

@@ -72,20 +72,29 @@ func (v *visit) refusalPage() (kind page.Kind, isChosen bool) {
 	return 0, false
 }
 
-// addFilterHeaders adds the headers of the filters' answers to the response, in place of the edge's own.
+// addFilterHeaders adds the headers of the filters' answers to the response, in place of most of the edge's own.
 func (v *visit) addFilterHeaders() {
 	response := v.response
 	response.IsBareRedirect = false
-	// A shared cache must not hand out what a password has opened, nor one visitor's cookie.
-	isPrivate := v.record.PasswordHash() != nil || response.Field(fieldSetCookie) != nil
+	// A shared cache must not hand out what a password has opened, what is counted or only for some, nor a cookie.
+	isPrivate := v.record.HasGates() || v.record.HasSets() || response.Field(fieldSetCookie) != nil
+	isPage := response.Status/100 != 3
 	for _, answer := range slices.Backward(v.answers) {
 		for _, field := range answer.Fields {
-			if !isPrivate || field.Name != fieldCacheControl {
+			isOurs := isPrivate && slices.Contains(cachingFields, field.Name) || isPage && slices.Contains(pageFields, field.Name)
+			if !isOurs {
 				response.set(field.Name, field.Value)
 			}
 		}
 	}
 }
+
+var (
+	// cachingFields are those by which a cache may be told to keep a response.
+	cachingFields = []string{fieldCacheControl, "Cdn-Cache-Control", "Surrogate-Control", "X-Accel-Expires"}
+	// pageFields are those that the edge's pages depend on, and its redirects do not.
+	pageFields = []string{"Referrer-Policy", "Vary"}
+)
 
 // showChosenRefusal answers a denied visit with the page that its filter's status stands for.
 func (v *visit) showChosenRefusal(kind page.Kind) flow {

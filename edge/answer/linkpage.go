@@ -7,6 +7,7 @@ import (
 	"suodi/control/protocol/link"
 	"suodi/edge/click"
 	"suodi/edge/page"
+	"suodi/wasm/abi"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 // button is shown, the visit proceeds to the link's destination, where older edges lead everybody.
 func (v *visit) showLinkPage() flow {
 	content, isLinkPage := v.record.Page()
-	if !isLinkPage || v.isRoutedByFilter() {
+	if !isLinkPage || v.verdict.Action == abi.Route {
 		return proceed
 	}
 	pressed, keptQuery := readButtonQuery(v.query)

@@ -83,7 +83,8 @@ const (
 // reservedHeaders are those that no filter may set, in lower case, with the reason.
 var reservedHeaders = map[string]string{
 	"location": leadsElsewhere, "refresh": leadsElsewhere, "content-location": leadsElsewhere,
-	"set-cookie": setsCookies, "set-cookie2": setsCookies,
+	"alt-svc": leadsElsewhere, "x-accel-redirect": leadsElsewhere, "x-sendfile": leadsElsewhere,
+	"set-cookie": setsCookies, "set-cookie2": setsCookies, "clear-site-data": setsCookies,
 	"connection": framesMessage, "content-encoding": framesMessage, "content-length": framesMessage,
 	"content-range": framesMessage, "content-type": framesMessage, "date": framesMessage, "keep-alive": framesMessage,
 	"proxy-connection": framesMessage, "te": framesMessage, "trailer": framesMessage,

@@ -71,6 +71,9 @@ type Counted struct {
 	Exact bool `json:"exact,omitempty"`
 }
 
+// Rate returns how many visits a second a limit lets through.
+func (c Counted) Rate() float64 { return float64(c.Limit) / float64(c.Seconds) }
+
 // AllPaths says in a manifest that the filter also sees visits to paths where no link is.
 const AllPaths = "all"
 

@@ -67,6 +67,8 @@ var fields = func() map[string]label {
 		"start":              {"First day", "第一天"},
 		"end":                {"Last day", "最后一天"},
 		"target":             {"Target", "数量"},
+		"mail":               {"Mail addresses", "邮箱"},
+		"webhooks":           {"Chat groups and other receivers", "群机器人等接收方"},
 		"compare":            {"Compare with", "对比"},
 		"until":              {"Available until", "有效期到"},
 		"entries":            {"Entry", "排期"},

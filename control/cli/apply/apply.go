@@ -120,7 +120,8 @@ All mistakes in the files, and all changes that the control plane would reject, 
 changed. --dry-run reports them too.
 
 A change that would refuse or divert more than a fifth of people is treated as by suodi filter push: see its help. Each
-change is judged on its own, after those before it.
+change is judged when it is made, and by --dry-run as if it were the only one: a new filter that harms only with a new
+list is noticed when the list has been stored.
 
 Exit codes: 0 everything is as declared, 1 apply failed or the files have mistakes, 2 --dry-run found differences, or
 something is left to prune.`,

@@ -66,6 +66,9 @@ func (g *Caution) Register(cmd *cobra.Command, what string) {
 func (g *Caution) Send(c *Line, name string, send func(Guard) (*client.Response, error)) (*client.Response, error) {
 	mayAsk := !g.Strict && c.isAtTerminal()
 	got, err := send(g.guard(name, g.Strict || mayAsk))
+	if mayAsk && isGuardUnknown(err) {
+		got, err = send(g.guard(name, false))
+	}
 	if risks := Risks(err); mayAsk && len(risks) > 0 {
 		if !g.ask(c, name, risks) {
 			return nil, errors.New("nothing was changed")
@@ -85,7 +88,7 @@ func (g *Caution) Send(c *Line, name string, send func(Guard) (*client.Response,
 // Preview is Send for a request that changes nothing, and whose answer therefore has no warnings. It never asks.
 func (g *Caution) Preview(c *Line, name string, send func(Guard) (*client.Response, error)) (*client.Response, error) {
 	got, err := send(g.guard(name, true))
-	if risks := Risks(err); !g.Strict && len(risks) > 0 {
+	if risks := Risks(err); !g.Strict && (len(risks) > 0 || isGuardUnknown(err)) {
 		if got, err = send(g.guard(name, false)); len(Risks(err)) == 0 {
 			warnOf(c, name, risks)
 		}
@@ -138,6 +141,12 @@ func warnOf(c *Line, name string, risks []string) {
 	for _, risk := range risks {
 		c.Say("%s: warning: %s", output.Printable(name), output.Printable(risk))
 	}
+}
+
+// isGuardUnknown reports whether a node of an older version has refused a strict request for being one.
+func isGuardUnknown(err error) bool {
+	problem, isProblem := errors.AsType[*client.Problem](err)
+	return isProblem && problem.Field("query.strict") != nil
 }
 
 // Risks returns why a strict request was refused; none for any other error.

@@ -34,7 +34,7 @@ func (s *Service) assessVersion(
 	if halted != "" {
 		known = append(known, risk.Finding(fmt.Sprintf("this version of %s was halted as a canary; %s", candidate.Name, halted)))
 	}
-	if candidate.CheckFuel() != nil {
+	if candidate.MayRunOutOfFuel() {
 		known = append(known, risk.Finding(fmt.Sprintf("this version of %s can run out of fuel on long requests", candidate.Name)))
 	}
 	return check.Assess(ctx, risk.Change{Kind: "filter", Name: candidate.Name, Make: risk.By(operation)}, known...)

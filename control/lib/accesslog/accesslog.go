@@ -6,6 +6,7 @@ package accesslog
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -60,17 +61,31 @@ type Reader struct {
 
 var gzipMagic = []byte{0x1f, 0x8b}
 
-// NewReader begins to read a log.
-func NewReader(log io.Reader) (*Reader, error) {
-	text := bufio.NewReaderSize(log, maxLine)
+// NewReader begins to read a log. Reading fails once the context has ended, whatever the log holds.
+func NewReader(ctx context.Context, log io.Reader) (*Reader, error) {
+	text := bufio.NewReaderSize(stoppable(ctx, log), maxLine)
 	if head, _ := text.Peek(len(gzipMagic)); bytes.Equal(head, gzipMagic) { // An error comes again with the first line.
 		unpacked, err := gzip.NewReader(text)
 		if err != nil {
 			return nil, fmt.Errorf("unpack: %w", err)
 		}
-		text = bufio.NewReaderSize(unpacked, maxLine)
+		text = bufio.NewReaderSize(stoppable(ctx, unpacked), maxLine)
 	}
 	return &Reader{text: text, unescaped: make([]byte, 0, maxLine)}, nil
+}
+
+// readFunc is a function as an io.Reader.
+type readFunc func([]byte) (int, error)
+
+func (read readFunc) Read(into []byte) (int, error) { return read(into) }
+
+func stoppable(ctx context.Context, source io.Reader) io.Reader {
+	return readFunc(func(into []byte) (int, error) {
+		if err := ctx.Err(); err != nil {
+			return 0, err
+		}
+		return source.Read(into)
+	})
 }
 
 // Next returns the next request, or io.EOF.

@@ -3,6 +3,7 @@ package accesslog_test
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,7 +19,7 @@ import (
 // read returns the requests of a log as texts, and its reader.
 func read(tb testing.TB, log string) (lines []string, reader *accesslog.Reader, err error) {
 	tb.Helper()
-	if reader, err = accesslog.NewReader(strings.NewReader(log)); err != nil {
+	if reader, err = accesslog.NewReader(tb.Context(), strings.NewReader(log)); err != nil {
 		return nil, nil, err
 	}
 	for {
@@ -84,6 +85,27 @@ func TestGzip(t *testing.T) {
 	}
 	if _, _, err := read(t, packed.String()[:packed.Len()-20]); err == nil {
 		t.Error("a log that is cut off reads as whole")
+	}
+}
+
+// endless is a log of no requests that ends its reader's context.
+type endless struct{ cancel context.CancelFunc }
+
+func (e endless) Read(into []byte) (int, error) {
+	e.cancel()
+	return copy(into, "a diary\n"), nil
+}
+
+func TestReadingEndsWithItsContext(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	reader, err := accesslog.NewReader(ctx, endless{cancel})
+	if err == nil {
+		_, err = reader.Next()
+	}
+	if !errors.Is(err, context.Canceled) {
+		t.Error(err)
 	}
 }
 

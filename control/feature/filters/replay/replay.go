@@ -51,7 +51,7 @@ var ErrNoRequests = errors.New("no line of the log is a request; it must be an e
 
 // Run returns the report on a log.
 func Run(ctx context.Context, config Config, log io.Reader) (_ *Report, err error) {
-	lines, err := accesslog.NewReader(log)
+	lines, err := accesslog.NewReader(ctx, log)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +122,8 @@ func (r *run) manifests() (both [2]abi.Manifest) {
 	return both
 }
 
-// checkEvery is after how many lines it is checked whether to stop.
+// checkEvery is after how many lines it is checked whether to stop. The reader checks too, but slow filters take
+// long for what it has read.
 const checkEvery = 256
 
 func (r *run) readAll(ctx context.Context, lines *accesslog.Reader) error {

@@ -27,7 +27,7 @@ type Assessor struct {
 
 // Assess returns the findings about a change. One that the state would refuse has none.
 func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error) {
-	recent := a.recentPeople(ctx)
+	recent, unheard := a.recentPeople(ctx)
 	var c *comparison
 	err := a.Stage.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		c, err = a.rehearse(ctx, r, change, recent)
@@ -55,17 +55,19 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 		found = []Finding{unknown(errors.New("the filters are too slow for a forecast"))}
 	case err != nil:
 		found = []Finding{unknown(err)}
+	case unheard != nil:
+		found = append(found, unknown(unheard))
 	}
 	return append(found, aboutPlatforms...), nil
 }
 
-// recentPeople returns recent visits by people. If edges do not tell, stand-ins will do.
-func (a *Assessor) recentPeople(ctx context.Context) []rollout.Sample {
-	recent, err := a.Stage.Recent(ctx)
-	if err != nil {
-		return nil
+// recentPeople returns recent visits by people, or why edges that may have some do not tell.
+func (a *Assessor) recentPeople(ctx context.Context) ([]rollout.Sample, error) {
+	if !a.Stage.CanForecast() {
+		return nil, nil
 	}
-	return slices.DeleteFunc(recent, func(sample rollout.Sample) bool { return sample.Visit.Bot })
+	recent, err := a.Stage.Recent(ctx)
+	return slices.DeleteFunc(recent, func(sample rollout.Sample) bool { return sample.Visit.Bot }), err
 }
 
 // rehearse returns the setups before and after a change, with the visits as they are before it.

@@ -3,6 +3,7 @@ package risk
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"suodi/wasm/abi"
@@ -25,7 +26,7 @@ type pair struct{ before, after *edge }
 
 // findings returns how the change would harm many people, now or else on other occasions.
 func (c *comparison) findings(ctx context.Context) (found []Finding, err error) {
-	edges, err := c.start(ctx, false, false)
+	edges, err := c.start(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -44,21 +45,23 @@ func (c *comparison) findings(ctx context.Context) (found []Finding, err error) 
 	return append(found, later...), err
 }
 
-// withLimitsReached does not blame a change for limits that were there before it and are no lower now.
-func (c *comparison) withLimitsReached(ctx context.Context) (_ []Finding, err error) {
-	if len(c.after.rates) == 0 {
-		return nil, nil
+// withLimitsReached compares both setups under the traffic that reaches each limit, so that a change is not blamed for
+// a limit which was there before it.
+func (c *comparison) withLimitsReached(ctx context.Context) ([]Finding, error) {
+	for _, traffic := range slices.Compact(slices.Sorted(slices.Values(c.after.rates))) {
+		edges, err := c.start(ctx, traffic)
+		if err != nil {
+			return nil, err
+		}
+		limited, err := c.tollAt(ctx, edges, c.now, len(c.earlier.visits))
+		if err = errors.Join(err, edges.close()); err != nil {
+			return nil, err
+		}
+		if limited.isHeavy() {
+			return []Finding{limited.finding(onceLimited)}, nil
+		}
 	}
-	edges, err := c.start(ctx, !c.after.hasLowerLimitThan(c.before), true)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, edges.close()) }()
-	limited, err := c.tollAt(ctx, edges, c.now, len(c.earlier.visits))
-	if err != nil || !limited.isHeavy() {
-		return nil, err
-	}
-	return []Finding{limited.finding(onceLimited)}, nil
+	return nil, nil
 }
 
 // atLaterTimes returns the finding for the first time at which many are harmed.
@@ -101,13 +104,13 @@ func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time, m
 	return total, nil
 }
 
-// start returns edges, to be closed, whose limits are reached or not.
-func (c *comparison) start(ctx context.Context, wasExhausted, isExhausted bool) (pair, error) {
-	before, err := c.before.start(ctx, wasExhausted)
+// start returns edges, to be closed, with the limits reached that let no more than some traffic through.
+func (c *comparison) start(ctx context.Context, traffic float64) (pair, error) {
+	before, err := c.before.start(ctx, traffic)
 	if err != nil {
 		return pair{}, err
 	}
-	after, err := c.after.start(ctx, isExhausted)
+	after, err := c.after.start(ctx, traffic)
 	if err != nil {
 		return pair{}, errors.Join(err, before.host.Close())
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
+	"unique"
 
 	"suodi/control/feature/filters/rollout"
 	"suodi/wasm"
@@ -28,15 +30,15 @@ type fate struct {
 	failed string
 }
 
-// start returns an edge, to be closed. If it is exhausted, its limits are reached; otherwise they never are.
-func (s *setup) start(ctx context.Context, isExhausted bool) (*edge, error) {
+// start returns an edge, to be closed. Its limits are reached by some traffic, in visits a second, or else never.
+func (s *setup) start(ctx context.Context, traffic float64) (*edge, error) {
 	host, err := wasm.NewHost(wasm.Config{
 		Slots:     1,
 		Go:        true, // Whether such modules are wanted was decided when they were pushed.
 		Meter:     meter.Options{Compiled: true},
 		Trip:      wasm.NeverTrip,
 		Unlimited: true,
-		Exhausted: isExhausted,
+		Traffic:   traffic,
 	})
 	if err != nil {
 		return nil, err
@@ -44,7 +46,22 @@ func (s *setup) start(ctx context.Context, isExhausted bool) (*edge, error) {
 	if err := host.Install(ctx, s.plan); err != nil {
 		return nil, errors.Join(fmt.Errorf("load the filters: %w", err), host.Close())
 	}
-	return &edge{setup: s, host: host, given: abi.Given{Find: s.lists.Listed}}, nil
+	return &edge{setup: s, host: host, given: abi.Given{Find: s.listed}}, nil
+}
+
+// listed takes an IPv4 address for listed if any of its network is. Edges record only the network, and the address that
+// somebody blocks is often the busiest.
+func (s *setup) listed(list unique.Handle[string], text []byte, address *[16]byte) bool {
+	if address == nil || !netip.AddrFrom16(*address).Is4In6() {
+		return s.lists.Listed(list, text, address)
+	}
+	networks, neighbour := s.lists[list], *address
+	for last := range 256 {
+		if neighbour[15] = byte(last); networks.HasAddress(&neighbour) {
+			return true
+		}
+	}
+	return false
 }
 
 func (e *edge) decide(sample *rollout.Sample) (result fate) {

@@ -86,7 +86,7 @@ func (t *toll) finding(occasion string) Finding {
 		text += "; the cause is the filter " + why.filter
 	}
 	if t.isMadeUp {
-		text += "; these visits are made up from known browsers and apps, because there are few recent ones"
+		text += "; these visits are made up from known browsers and apps, for lack of recent ones"
 	}
 	return Finding(text)
 }

@@ -30,15 +30,15 @@ type setup struct {
 	edges int
 	needs abi.Facts
 	asks  []abi.Ask
-	// rates has, by filter, the lowest of its limits that count all visits together, in visits a second.
-	rates map[string]float64
+	// rates are those of the limits that count all visits together, in visits a second.
+	rates []float64
 	// texts are the rule sets and parameters, in which dates may stand.
 	texts [][]byte
 }
 
 // readSetup returns the setup for the visits to some links.
 func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedlist.Cache) (*setup, error) {
-	s := &setup{edges: edges, rates: map[string]float64{}}
+	s := &setup{edges: edges}
 	stored, err := state.Platforms(r)
 	if err != nil {
 		return nil, err
@@ -161,25 +161,11 @@ func (s *setup) readVersion(r raftstore.Reader, name string, number uint32) ([]b
 	}
 	s.asks = append(s.asks, manifest.Asked()...)
 	for _, count := range manifest.Counts {
-		if count.Limit == 0 || count.By != "" {
-			continue
-		}
-		rate := float64(count.Limit) / float64(count.Seconds)
-		if lowest, has := s.rates[name]; !has || rate < lowest {
-			s.rates[name] = rate
+		if count.Limit > 0 && count.By == "" {
+			s.rates = append(s.rates, count.Rate())
 		}
 	}
 	return state.Module(r, version.GetHash())
-}
-
-// hasLowerLimitThan reports whether a filter has a limit for all visits together that is new, or lower than before.
-func (s *setup) hasLowerLimitThan(before *setup) bool {
-	for name, rate := range s.rates {
-		if earlier, had := before.rates[name]; !had || rate < earlier {
-			return true
-		}
-	}
-	return false
 }
 
 // zoneOf returns the time zone of a domain.

@@ -39,6 +39,16 @@ type Candidate struct {
 // Asks returns the lists, headers and cookies that the candidate asks for.
 func (c *Candidate) Asks() []abi.Ask { return namedlist.ManifestOf(c.Manifest).Asked() }
 
+// MayRunOutOfFuel reports whether the longest requests can make a rule set fail. A stored one keeps its module, which
+// has the usual fuel if an older compiler made it.
+func (c *Candidate) MayRunOutOfFuel() bool {
+	if c.Rules == nil {
+		return false
+	}
+	module, err := meter.Admit(c.Module, meter.Options{Compiled: true})
+	return err == nil && c.Rules.Module.Fuel > module.Fuel
+}
+
 // CheckFuel refuses a rule set that the longest requests can make run out of fuel.
 func (c *Candidate) CheckFuel() error {
 	if c.Rules == nil || c.Rules.Module.Excess == nil {

@@ -46,7 +46,8 @@ func (reader Reader) After(r raftstore.Reader, id string, limit int) (Page, erro
 		if !reader.SeesClicks {
 			hideFigures(event)
 		}
-		if isVisible {
+		isAboutRules := event.GetType() == state.EventRisk
+		if isVisible && (!isAboutRules || reader.Grant.Has(auth.FiltersPush)) {
 			page.Events = append(page.Events, event)
 		}
 		return reachErr == nil
