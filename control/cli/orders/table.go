@@ -85,10 +85,10 @@ func redact(
 		field, cell := orderfile.Field(columns[i].Field), strings.TrimSpace(cell)
 		switch {
 		case cell == "":
+		case (field == "" || field == orderfile.ItemField) && label.MatchString(cell):
+			kept[i] = "total"
 		case field == orderfile.ItemField:
 			kept[i] = "1"
-		case field == "" && label.MatchString(cell):
-			kept[i] = "total"
 		case field == orderfile.CustomerField || field == orderfile.PartnerField:
 			kept[i], err = people.idOf(cell)
 		case field != "":

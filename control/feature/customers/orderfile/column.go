@@ -29,7 +29,7 @@ const (
 	CancelledField   Field = "cancelled_at"
 	DateField        Field = "at"
 	PartnerField     Field = "partner"
-	ItemField        Field = "item" // Only whether it is empty matters.
+	ItemField        Field = "item" // Only whether it is empty or the label of a total matters.
 	ClickField       Field = "click"
 	NameField        Field = "name"
 	DomainField      Field = "domain"
@@ -258,7 +258,7 @@ func (l *layout) nameColumn() {
 	switch {
 	case isShopify && !l.chosen[OrderField]:
 		l.assign(i, OrderField)
-	case slices.Contains(l.keys, "order") && !l.chosen[NameField]:
+	case l.hasOnlyAPIFields() && !l.chosen[NameField]:
 		l.assign(i, NameField)
 	}
 }
@@ -296,14 +296,6 @@ func (l *layout) key(field Field) string {
 		return ""
 	}
 	return l.keys[l.read[l.places[field][0]]]
-}
-
-// isOwn reports whether the table has the API's own columns, where a missing amount or time is what it is in the API.
-func (l *layout) isOwn() bool {
-	isOwnOrMissing := func(field Field) bool {
-		return !l.has(field) || strings.EqualFold(l.name(field), string(field))
-	}
-	return l.has(OrderField) && isOwnOrMissing(OrderField) && isOwnOrMissing(ValueField) && isOwnOrMissing(DateField)
 }
 
 var errWideRow = errors.New("has more cells than the header; put amounts such as 1,234.50 in quotes")

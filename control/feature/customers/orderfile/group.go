@@ -37,6 +37,9 @@ func IsTotalLabel(cell string) bool {
 func (r *reader) isLabelledTotal(row *row) bool {
 	number, date := r.layout.cell(row, OrderField), r.layout.cell(row, DateField)
 	lacksDate := r.layout.has(DateField) && (date == "" || IsTotalLabel(date))
+	if number == "" && date == "" && IsTotalLabel(r.layout.cell(row, ItemField)) {
+		return true
+	}
 	return IsTotalLabel(number) || row.labelled && (number == "" || lacksDate)
 }
 
@@ -44,6 +47,8 @@ func (r *reader) isLabelledTotal(row *row) bool {
 type group struct {
 	number string
 	rows   []*row
+	// tallies are the running sums of its currency; nil: it is in none.
+	tallies *tallies
 }
 
 // numberOf returns a row's order number. Shopify's #1001 is the 1001 that its webhooks report.
@@ -59,11 +64,15 @@ func (r *reader) numberOf(row *row) string {
 func (r *reader) group(rows []*row) (groups []*group) {
 	type identity struct{ number, domain, click string }
 	known := map[identity]*group{}
+	if slices.ContainsFunc(rows, func(row *row) bool { return r.numberOf(row) == "" }) {
+		r.sums = &runningSums{byCurrency: map[string]*tallies{}}
+	}
+	end := r.endOfOrders(rows)
 	var above *group
 	for i, row := range rows {
 		id := identity{number: r.numberOf(row), domain: r.layout.cell(row, DomainField)}
 		if id.number == "" {
-			above = r.placeUnnumbered(row, above, groups, i == len(rows)-1)
+			above = r.placeUnnumbered(row, above, i >= end)
 			continue
 		}
 		if first := known[id]; first != nil { // Orders with other clicks may be those of other domains.
@@ -77,84 +86,55 @@ func (r *reader) group(rows []*row) (groups []*group) {
 			groups = append(groups, known[id])
 		}
 		above = known[id]
-		above.rows = append(above.rows, row)
+		r.join(above, row)
 	}
 	return groups
 }
 
-// placeUnnumbered adds a row without a number to the order above it if their cells were merged, or else skips it. It
-// returns the order that the next row may continue.
-func (r *reader) placeUnnumbered(row *row, above *group, all []*group, isLast bool) *group {
-	isItem := r.layout.cell(row, ItemField) != ""
-	merged := above != nil && r.isMergedWith(row, above.rows[0])
-	// Where nothing says that a row has an item, the last one may as well be a total.
-	mayBeItem := isItem || !r.layout.has(ItemField) && !isLast
-	switch {
-	case merged && mayBeItem:
-		above.rows = append(above.rows, row)
-		return above
-	case isLast && !isItem && r.addsUp(row, all):
-		r.skip(Skip{Line: row.line, Reason: TotalRow})
-	case merged && !r.layout.has(ItemField) && r.hasMergedRows(all):
-		above.rows = append(above.rows, row)
-	default:
-		wrong := link.Refuse("order", "", "is missing", "give each row its order number, so that it counts once")
-		r.skip(Skip{Line: row.line, Reason: NoNumber, Err: wrong})
+// endOfOrders returns the index behind the last row with a number and an amount. Totals and footers may follow.
+func (r *reader) endOfOrders(rows []*row) int {
+	for i, row := range slices.Backward(rows) {
+		if r.numberOf(row) != "" && r.layout.cell(row, ValueField) != "" {
+			return i + 1
+		}
 	}
-	return nil
+	return len(rows)
+}
+
+func (r *reader) lacksDateAndCustomer(row *row) bool {
+	return r.layout.cell(row, DateField) == "" && r.layout.cell(row, CustomerField) == ""
 }
 
 // isMergedWith reports whether a row lacks all that an order's first row says about the order as a whole.
 func (r *reader) isMergedWith(row, first *row) bool {
-	shared := false
-	for _, field := range []Field{DateField, CustomerField} {
-		if r.layout.cell(row, field) != "" {
-			return false
-		}
-		shared = shared || r.layout.cell(first, field) != ""
-	}
-	return !r.own && (shared || r.layout.has(ItemField))
-}
-
-func (r *reader) hasMergedRows(groups []*group) bool {
-	return slices.ContainsFunc(groups, func(g *group) bool {
-		return len(g.rows) > 1 && r.numberOf(g.rows[1]) == ""
-	})
-}
-
-// addsUp reports whether a row's amount is the sum of all others, or so large that it is that of most: a total may
-// leave out orders that were not paid, and count those with several rows once.
-func (r *reader) addsUp(total *row, groups []*group) bool {
-	var ofRows, ofOrders, largest int64
-	for _, g := range groups {
-		most := int64(0)
-		for _, row := range g.rows {
-			value := r.roughValue(row)
-			ofRows += value
-			most = max(most, value)
-		}
-		ofOrders += most
-		largest = max(largest, most)
-	}
-	value := r.roughValue(total)
-	return value != 0 && (value == ofRows || value > largest && 2*value > ofOrders && len(groups) > 2)
+	shared := !r.lacksDateAndCustomer(first) || r.layout.has(ItemField)
+	return !r.own && !r.repeatsReports() && shared && r.lacksDateAndCustomer(row)
 }
 
 // roughValue returns a row's amount for comparing it with others; 0 if it cannot be read.
 func (r *reader) roughValue(row *row) int64 {
+	value, _ := r.roughAmount(row)
+	return value
+}
+
+// roughAmount is roughValue with the currency.
+func (r *reader) roughAmount(row *row) (value int64, currency string) {
 	w, err := cutAmount(r.layout.cell(row, ValueField))
 	if err != nil {
-		return 0
+		return 0, ""
 	}
-	currency, _ := r.currencies.of(r.layout.cell(row, CurrencyField), w.sign) // Reading the order reports errors.
-	value, _ := r.values.read(w, currency)
-	return value
+	currency, _ = r.currencies.of(r.layout.cell(row, CurrencyField), w.sign) // Reading the order reports errors.
+	value, _ = r.values.read(w, currency)
+	return value, currency
 }
 
 // extentOf decides what the amounts are for: by the column's name, or else by whether the rows of orders differ.
 func (r *reader) extentOf(groups []*group) Extent {
 	if named := cmp.Or(r.options.Amounts, r.namedExtent(ValueField)); named != "" {
 		return named
+	}
+	if r.repeatsReports() {
+		return PerOrder
 	}
 	if slices.Contains(r.layout.keys, "子订单编号") { // Taobao's rows are then those of sub-orders.
 		return PerItem

@@ -56,6 +56,7 @@ func (r *reader) orderOf(g *group) (Order, *Skip) {
 	placed := max(slices.IndexFunc(entries, func(e entry) bool { return e.value > 0 }), 0)
 	rows := slices.Concat(g.rows[placed:], g.rows[:placed])
 	order := Order{Line: g.rows[0].line, Rows: len(g.rows), Cancelled: money.cancelled}
+	order.Written = r.layout.first(g.rows, OrderField)
 	order.Partner = r.layout.first(rows, PartnerField)
 	order.Report = sales.Report{
 		Order:    g.number,
@@ -194,6 +195,9 @@ func (r *reader) balanceOf(entries []entry) (balance, *Skip) {
 // checkAgreement refuses an order without an amount, or whose rows have several currencies.
 func (r *reader) checkAgreement(all, paid []entry) *Skip {
 	saysMoney := func(e entry) bool { return e.hasValue || e.refunded > 0 || e.state == StateRefunded }
+	if r.overlooksValues && !slices.ContainsFunc(paid, saysMoney) {
+		return &Skip{Reason: BadAmount, Err: link.Refuse("value", "", "is missing", "choose the column with the amounts")}
+	}
 	if r.layout.has(ValueField) && !r.own && !slices.ContainsFunc(paid, saysMoney) {
 		wrong := link.Refuse(r.layout.name(ValueField), "", "is missing", "write 0 if the order was free")
 		return &Skip{Reason: BadAmount, Err: wrong}
@@ -219,11 +223,11 @@ func (r *reader) sumOf(items, paid []entry) (balance, *Skip) {
 	}
 	var money balance
 	for _, e := range paid {
-		if e.value > 0 && money.value > 0 && e.value != money.value {
+		if e.value > 0 && money.value > 0 && e.value != money.value && !r.repeatsReports() {
 			text := sales.FormatAmount(float64(e.value)/sales.Scale, e.currency)
 			return balance{}, contradiction(e, r.layout.name(ValueField), text, "say whether each row is an item")
 		}
-		money.value = max(money.value, e.value)
+		money.value = cmp.Or(money.value, max(e.value, 0))
 		money.refunded = r.addRefund(money.refunded, e.refunded)
 	}
 	if i := slices.IndexFunc(items, isCancelled); i >= 0 && money.refunded == 0 {

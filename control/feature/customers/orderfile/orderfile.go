@@ -65,6 +65,8 @@ type Order struct {
 	Line   int
 	Rows   int
 	Report sales.Report
+	// Written is its number as the table has it, such as #1001 for 1001.
+	Written string
 	// Partner is what the table calls the partner who brought it.
 	Partner string
 	// Cancelled says that it does not count, and that it no longer does if it was reported earlier.
@@ -125,8 +127,12 @@ type reader struct {
 	values, refunds *amountColumn
 	dates           *dateColumn
 	currencies      *currencyColumn
-	// own is layout.isOwn.
+	// own says that the table has the API's own columns, where a missing amount or time is what it is in the API.
 	own bool
+	// overlooksDates and overlooksValues say that the table lacks such a column, and that one which is not read may be it.
+	overlooksDates, overlooksValues bool
+	// sums is nil if all rows have a number.
+	sums *runningSums
 	// hasStates says that some rows have a state, so that one without is unknown.
 	hasStates bool
 	// refundsPerOrder says that a row's refund is that of its whole order.
@@ -147,12 +153,13 @@ func Read(ctx context.Context, file []byte, options Options) (table *Table, err 
 	if err != nil {
 		return nil, refuseFile(err)
 	}
-	r := &reader{options: options, layout: layout, own: layout.isOwn(), states: map[stateCell]State{}}
+	r := &reader{options: options, layout: layout, states: map[stateCell]State{}}
 	r.table = &Table{Columns: layout.columns, OtherSheets: cells.OtherSheets}
 	rows, err := r.readRows(ctx, cells)
 	if err != nil {
 		return nil, err
 	}
+	r.own = layout.hasOwnNames() && !r.overlooksDates && !r.overlooksValues
 	r.learnColumns(rows, cells)
 	groups := r.group(rows)
 	r.table.Amounts = r.extentOf(groups)
@@ -177,6 +184,8 @@ func (r *reader) readRows(ctx context.Context, cells *exchange.Cells) (rows []*r
 			return nil, refuseFile(err)
 		case count == MaxRows:
 			return nil, refuseFile(fmt.Errorf("the table has more than %d rows; export a shorter period", MaxRows))
+		case count < sampledRows:
+			r.noteOverlooked(next, cells)
 		}
 		row := r.layout.rowOf(next)
 		switch {

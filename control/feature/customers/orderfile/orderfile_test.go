@@ -82,6 +82,70 @@ func TestTables(t *testing.T) {
 	}
 }
 
+// In these tables @ stands for a day.
+func TestTotalsAndOwnColumns(t *testing.T) {
+	t.Parallel()
+	const (
+		plain     = "Order no,Date,Total\na,@,100\nb,@,50\n"
+		withItems = "Order no,Date,Item,Total\na,@,Tea,100\nb,@,Cup,50\n"
+	)
+	for name, c := range map[string]struct{ file, want string }{
+		"a label as the item":    {withItems + ",,合计,150\n", "a 100, b 50, 4:total"},
+		"an item called Total":   {withItems + "c,@,Total,5\n", "a 100, b 50, c 5"},
+		"an item that adds up":   {withItems + ",,All,150\n", "a 100, b 50, 4:no_number"},
+		"a total above a footer": {plain + ",,150\n制表人：张三,,\n", "a 100, b 50, 4:total, 5:bad_amount"},
+		"subtotals":              {plain + ",,150\nc,@,7\n,,7\nd,@,1\ne,@,2\n,,3\n,,160\n", "a 100, b 50, c 7, d 1, e 2, 4:total, 6:total, 9:total, 10:total"},
+		"a subtotal or an item":  {"Order no,Date,Total\na,@,9\n,,9\nb,@,5\n", "a 9, b 5, 3:no_number"},
+		"merged cells":           {plain + ",,20\nc,@,7\n,,8\n", "a 100, b 70, c 15"},
+		"a subtotal of the paid": {"Order no,Date,Total,Status\na,@,9,paid\nb,@,5,unpaid\nc,@,2,paid\n,,11,\nd,@,1,paid\n", "a 9, c 2, d 1, 5:total, 3:unpaid"},
+		"totals by currency": {
+			"Order no,Date,Total,Currency\na,@,9,EUR\nb,@,5,USD\nc,@,2,EUR\n,,11,EUR\n,,5,USD\n", "a 9 EUR, b 5 USD, c 2 EUR, 5:total, 6:total",
+		},
+		"orders again":          {"order,value\n1,100\n1,100\n2,50\n2,60\n", "1 100, 2 50"},
+		"dated orders again":    {"order,value,date\n2,50,@\n2,60,@\n", "2 50"},
+		"a date overlooked":     {"Order,Value,Purchased on\na,5,@\n", "2:no_date"},
+		"an amount overlooked":  {"Order,Price,Date\na,5,@\n", "2:bad_amount"},
+		"both overlooked":       {"Order,Price,Purchased on\na,5,@\n", "2:bad_amount"},
+		"a program's own extra": {"order,value,shipped\na,5,@\n", "a 5"},
+	} {
+		file := strings.ReplaceAll(c.file, "@", "2026-12-01")
+		table, err := orderfile.Read(t.Context(), []byte(file), orderfile.Options{})
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		} else if got := summary(table); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// The console and the command empty the columns that are not read, so these may have had the dates.
+func TestEmptiedColumnsMayHaveHadDates(t *testing.T) {
+	t.Parallel()
+	options := orderfile.Options{Columns: []orderfile.Choice{{Field: orderfile.NameField}}}
+	for file, want := range map[string]string{"Order,Value,Purchased on\na,5,\n": "2:no_date", "order,value,name\na,5,\n": "a 5"} {
+		table, err := orderfile.Read(t.Context(), []byte(file), options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := summary(table); got != want {
+			t.Errorf("%q: %q, want %q", file, got, want)
+		}
+	}
+}
+
+func TestBuyersNamesAreNotRead(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]string{"Order #,Name,Date,Total\na,Li,2026-12-01,5\n": "", "order,name\na,sign-up\n": "sign-up"} {
+		table, err := orderfile.Read(t.Context(), []byte(file), orderfile.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := table.Orders[0].Report.Name; got != want {
+			t.Errorf("%q: %q, want %q", file, got, want)
+		}
+	}
+}
+
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	file := "Ref,Paid,Stage,When,Coupon\na,1.234,Picked up,03/11/2026,li\na,1.234,Picked up,03/11/2026,li\nb,7,Picked up,,\n"

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"suodi/control/access/auth"
+	"suodi/control/feature/customers/orderfile"
 	"suodi/control/feature/customers/orders"
 	"suodi/control/protocol/sales"
 	"suodi/control/state"
@@ -45,5 +46,34 @@ func TestCheck(t *testing.T) {
 		case c.refusal != "" && (err == nil || !strings.Contains(err.Error(), c.refusal)):
 			t.Errorf("%s: %v, want %q", name, err, c.refusal)
 		}
+	}
+}
+
+// Earlier versions stored #1001 as it was written, whatever the other columns were.
+func TestNumbersStoredAsWrittenAreKnown(t *testing.T) {
+	t.Parallel()
+	cluster, now := statetest.New(t), time.Now()
+	checker, err := orders.OpenChecker(t.Context(), cluster, catalog.NewCache(), auth.Grant{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, number := range []string{"#1001", "1002"} {
+		sale, err := checker.Check(t.Context(), sales.Report{Order: number, Value: 5}, now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cluster.Do(checker.Operation(sale))
+	}
+	file := strings.ReplaceAll("order,value,date\n#1001,5,@\n#1002,5,@\n#1003,5,@\n", "@", now.UTC().Format(time.DateOnly))
+	table, err := orderfile.Read(t.Context(), []byte(file), orderfile.Options{Now: now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan, err := checker.Plan(t.Context(), table, "", now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if plan.Orders != 3 || plan.Known != 2 {
+		t.Errorf("%d of %d orders are known, want 2 of 3", plan.Known, plan.Orders)
 	}
 }

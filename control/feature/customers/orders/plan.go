@@ -73,7 +73,7 @@ func (c *Checker) Plan(ctx context.Context, table *orderfile.Table, domain strin
 		checked := c.checkAll(ctx, plan, part, domain, now)
 		err := c.state.ReadLocal(ctx, func(r raftstore.Reader) error {
 			for _, one := range checked {
-				stored, err := state.FindSale(r, one.sale, c.grant.Space)
+				stored, err := c.find(r, &one)
 				if err != nil {
 					return err
 				}
@@ -93,6 +93,20 @@ func (c *Checker) Plan(ctx context.Context, table *orderfile.Table, domain strin
 type checkedOrder struct {
 	*orderfile.Order
 	sale *feedpb.Sale
+	// asWritten is the sale under the number as the table has it; nil: that is the same.
+	asWritten *feedpb.Sale
+}
+
+// find returns what is stored of an order. If that has its number as it is written, such as #1001, the order keeps it.
+func (c *Checker) find(r raftstore.Reader, order *checkedOrder) (state.StoredSale, error) {
+	if order.asWritten != nil {
+		stored, err := state.FindSale(r, order.asWritten, c.grant.Space)
+		if err != nil || stored.Sale != nil {
+			order.sale = order.asWritten
+			return stored, err
+		}
+	}
+	return state.FindSale(r, order.sale, c.grant.Space)
 }
 
 // checkAll returns the valid orders, and notes the others in the plan.
@@ -109,7 +123,12 @@ func (c *Checker) checkAll(
 			plan.skip(&all[i], orderfile.Invalid, err)
 			continue
 		}
-		checked = append(checked, checkedOrder{&all[i], sale})
+		one := checkedOrder{Order: &all[i], sale: sale}
+		if one.Written != report.Order {
+			report.Order = one.Written
+			one.asWritten, _ = c.Check(ctx, report, now) // A number that is refused cannot have been stored.
+		}
+		checked = append(checked, one)
 	}
 	return checked
 }

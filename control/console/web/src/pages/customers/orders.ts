@@ -71,8 +71,11 @@ export async function redact(sheet: Sheet, header: Plan, domain: string, reading
 		if (!cell) {
 			return '';
 		}
+		if ((!field || field === 'item') && total.test(cell)) {
+			return 'total';
+		}
 		if (!field) {
-			return total.test(cell) ? 'total' : '';
+			return '';
 		}
 		if (isPerson(field)) {
 			return ids.get(cell) || '*';
