@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"context"
+	"errors"
 	"regexp"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"golang.org/x/text/language"
 
 	"suodi/control/api/chinese"
+	"suodi/control/protocol/link"
 )
 
 // ReadsChinese reports whether an Accept-Language header prefers Chinese to English.
@@ -57,6 +59,19 @@ func ToReader(ctx context.Context, text string) string {
 		}
 		return chinese.Label(found, c.chinese)
 	})
+}
+
+// ownField matches the names of the API's own fields, which have labels.
+var ownField = regexp.MustCompile(`^[a-z][a-z_]*$`)
+
+// RefusalToReader translates the refusal of a table's cell. It may begin with the heading of a column, which is the
+// user's own text and stays as it is.
+func RefusalToReader(ctx context.Context, err error) string {
+	var refusal *link.FieldError
+	if !errors.As(err, &refusal) || ownField.MatchString(refusal.Field) {
+		return ToReader(ctx, err.Error())
+	}
+	return refusal.Field + " " + ToReader(ctx, strings.TrimPrefix(refusal.Error(), refusal.Field+" "))
 }
 
 // MistakesToReader returns mistakes in a rule set in the client's language. What rules call things stays as it is.

@@ -129,7 +129,7 @@ func detailOf(ctx context.Context, skip orderfile.Skip) string {
 	if skip.Err == nil {
 		return ""
 	}
-	return endpoint.ToReader(ctx, skip.Err.Error())
+	return endpoint.RefusalToReader(ctx, skip.Err)
 }
 
 func mostFrequent(counts map[string]int) []unknownText {
