@@ -85,6 +85,8 @@ const typed = 'new link, typed';
 export class Form {
 	url: string = $state('');
 	slug: string = $state('');
+	/** The title that came with the URL, and goes with it. */
+	takenTitle: string = $state('');
 	/** Never stored in the browser. */
 	password: string = $state('');
 	more: Values = $state(recall(values, structuredClone(empty)));
@@ -97,7 +99,7 @@ export class Form {
 
 	constructor(query: URLSearchParams) {
 		this.sells = query.has('orders');
-		const draft = recall(typed, { url: '', slug: '' });
+		const draft = recall(typed, { url: '', slug: '', takenTitle: '' });
 		// Some apps put a shared URL into the text.
 		const text = query.get('text') ?? '';
 		const inText = shareText(text);
@@ -106,6 +108,7 @@ export class Form {
 		this.slug = query.get('slug') ?? (shared ? '' : draft.slug);
 		const [domain, template, tag] = ['domain', 'template', 'tag'].map((name) => query.get(name));
 		const title = query.get('title') || inText?.title;
+		this.resumeTitle(draft.takenTitle, shared ? (title ?? '') : undefined);
 		const given = {
 			...(domain ? { domain } : {}),
 			...(title && shared ? { title } : {}),
@@ -125,8 +128,19 @@ export class Form {
 			...$state.snapshot(this.more),
 			...Object.fromEntries(names.map((name) => [name, undefined])),
 		};
-		$effect(() => keep(typed, this.url || this.slug ? { url: this.url, slug: this.slug } : undefined));
+		$effect(() => {
+			const { url, slug, takenTitle } = this;
+			keep(typed, url || slug ? { url, slug, takenTitle } : undefined);
+		});
 		$effect(() => keep(values, this.later));
+	}
+
+	/** The title that was taken for the draft's URL goes if the page's address brings another URL, with a title or without. */
+	private resumeTitle(drafted: string, brought: string | undefined): void {
+		this.takenTitle = brought ?? drafted;
+		if (brought !== undefined && drafted && this.title === drafted) {
+			this.title = '';
+		}
 	}
 
 	/** The values to keep. */
@@ -155,8 +169,12 @@ export class Form {
 			'allow',
 			...this.more.open.filter((extra) => extra !== 'password'),
 		] as Choice[];
+		const isTaken = (name: Choice) => name === 'title' && this.more.title === this.takenTitle;
 		return shown.filter(
-			(name) => sameValue(this.more[name], this.inherited[name]) && !sameValue(this.more[name], empty[name]),
+			(name) =>
+				!isTaken(name) &&
+				sameValue(this.more[name], this.inherited[name]) &&
+				!sameValue(this.more[name], empty[name]),
 		);
 	}
 
@@ -250,6 +268,7 @@ export class Form {
 		this.url = this.url === url ? '' : this.url;
 		this.slug = this.slug === slug ? '' : this.slug;
 		this.password = '';
+		this.takenTitle = '';
 		const { domain, guard, allow } = this.later;
 		const { tags, open } = $state.snapshot(this.more);
 		this.more = {

@@ -33,6 +33,13 @@ form.more.tags = ['spring', 'chosen'];
 form.next('', '');
 expect('a tag that was chosen', form.more.tags, ['spring', 'chosen']);
 
+// A title that was taken from a share text belongs to its URL, also after a reload.
+localStorage.setItem('next link', JSON.stringify({ title: 'Tea', open: ['title'] }));
+localStorage.setItem('new link, typed', JSON.stringify({ url: 'https://shop.example/tea', takenTitle: 'Tea' }));
+const reloaded = new Form(new URLSearchParams());
+expect('a taken title', [reloaded.title, reloaded.takenTitle, reloaded.kept], ['Tea', 'Tea', []]);
+expect('the title of another URL', new Form(new URLSearchParams({ url: 'https://shop.example/cups' })).title, '');
+
 if (told.length) {
 	throw new Error(told.join('\n'));
 }

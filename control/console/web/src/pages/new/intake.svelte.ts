@@ -14,6 +14,8 @@ import { newWords as w } from './words';
 interface Fields {
 	url: string;
 	title: string;
+	/** The title as it was taken from a share text. It is stored with the URL, so that it goes with it after a reload. */
+	takenTitle: string;
 }
 
 /** More characters than this do not come from one key. Phones' keyboards paste without a paste event. */
@@ -35,7 +37,6 @@ export class Intake {
 
 	/** Browsers offer the clipboard only over HTTPS or from this computer. */
 	readonly mayReadClipboard = typeof navigator.clipboard?.readText === 'function';
-	private takenTitle = $state('');
 	/** Guests make one link at a time. */
 	private readonly guest: boolean;
 
@@ -51,14 +52,14 @@ export class Intake {
 
 	/** The title that was taken from a share text, as long as the form has it. */
 	get title(): string {
-		return this.form.title === this.takenTitle ? this.takenTitle : '';
+		return this.form.title === this.form.takenTitle ? this.form.takenTitle : '';
 	}
 
 	dropTitle = (): void => {
 		if (this.title) {
 			this.form.title = '';
 		}
-		this.takenTitle = '';
+		this.form.takenTitle = '';
 	};
 
 	takeURL = (url: string, takenAt = 0): void => {
@@ -171,7 +172,7 @@ export class Intake {
 		const shared = shareText(text);
 		if (shared) {
 			this.takeURL(shared.url);
-			this.takenTitle = this.form.title ? '' : shared.title;
+			this.form.takenTitle = this.form.title ? '' : shared.title;
 			this.form.title ||= shared.title;
 		}
 		return !!shared;

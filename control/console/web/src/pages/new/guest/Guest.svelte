@@ -32,7 +32,7 @@
 	/** Makes links for somebody who has not signed in, on domains that are open to everybody. */
 	let domains: Schemas['GuestDomain'][] | undefined = $state.raw();
 	let chosenDomain = $state(route.query.get('domain') ?? '');
-	const form = $state({ url: '', title: '', guard: [] as string[], allow: [] as string[] });
+	const form = $state({ url: '', title: '', takenTitle: '', guard: [] as string[], allow: [] as string[] });
 	const intake = new Intake(form, { guest: true });
 
 	let links = $state.raw(recallLinks());
@@ -97,7 +97,7 @@
 	function remember(link: GuestLink): void {
 		links = keepLinks([link, ...recallLinks()]);
 		lastApps = $state.snapshot(form);
-		form.url = form.title = '';
+		form.url = form.title = form.takenTitle = '';
 		draft?.saved();
 		show(link);
 	}
