@@ -34,15 +34,17 @@
 		pictureInput?.click();
 	}
 
-	function takeFiles({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
-		const files = [...(input.files ?? [])];
+	function takeFile({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
+		const file = input.files?.[0];
 		input.value = ''; // Otherwise the same file could not be chosen again.
-		void replacement.readPictures(files);
+		if (file) {
+			void replacement.readPicture(file);
+		}
 	}
 </script>
 
-<input type="file" accept="image/*" multiple hidden bind:this={pictureInput} onchange={takeFiles} data-picture />
-<input type="file" accept="image/*" capture="environment" hidden bind:this={cameraInput} onchange={takeFiles} />
+<input type="file" accept="image/*" hidden bind:this={pictureInput} onchange={takeFile} data-picture />
+<input type="file" accept="image/*" capture="environment" hidden bind:this={cameraInput} onchange={takeFile} />
 
 <article>
 	{#if !view}

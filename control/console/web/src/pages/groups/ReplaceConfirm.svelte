@@ -46,9 +46,6 @@
 		if (doubtful) {
 			return w().anyway;
 		}
-		if (codes.length > 1) {
-			return w().putMany(codes.length);
-		}
 		return slot.url ? w().put : w().putFirst;
 	}
 </script>

@@ -42,7 +42,7 @@
 {#if replacement.error}<Note kind="bad">{replacement.error}</Note>{/if}
 <Button kind="main" icon="picture" large busy={replacement.busy} onclick={onchoosepicture}>{w().choose}</Button>
 <Button kind="second" icon="camera" large onclick={ontakephoto}>{w().photo}</Button>
-<p class="second">{w().several}<br />{w().only}</p>
+<p class="second">{w().only}</p>
 
 <style>
 	figure {

@@ -60,22 +60,13 @@ export class Replacement {
 		return answer.data;
 	}
 
-	/** Reads the codes in pictures. If one of them has none, all are dropped. */
-	async readPictures(files: File[]): Promise<void> {
+	/** Reads the code in one picture. The server would give further codes to other groups, which this page is not for. */
+	async readPicture(file: File): Promise<void> {
 		this.busy = true;
 		this.error = '';
-		const found: NewCode[] = [];
-		for (const file of files) {
-			const { code, wrong } = await readCode(this.group, file);
-			if (wrong) {
-				this.error = files.length > 1 ? `${file.name}: ${wrong}` : wrong;
-				break;
-			}
-			if (code && !found.some(({ url }) => url === code.url)) {
-				found.push({ ...code, until: toField(code.ends) });
-			}
-		}
-		this.codes = this.error ? [] : found;
+		const { code, wrong } = await readCode(this.group, file);
+		this.error = wrong ?? '';
+		this.codes = code ? [{ ...code, until: toField(code.ends) }] : [];
 		this.whose = this.view?.slot.few ? '' : 'same';
 		this.busy = false;
 	}
@@ -152,7 +143,7 @@ export class Replacement {
 		const isOwn = ({ domain, slug }: { domain: string; slug: string }): boolean =>
 			domain === this.group.domain && slug === this.group.slug;
 		const due = dueOf(data?.live_codes ?? []).filter(
-			({ code, slot }) => !isOwn(code) || slot.id !== this.group.slot,
+			({ code, slot }) => !slot.crowded && (!isOwn(code) || slot.id !== this.group.slot),
 		);
 		this.nextDue = due.find(({ code }) => isOwn(code)) ?? due[0];
 	}
