@@ -34,6 +34,9 @@
 		if (goal && !goal.over && goal.reached >= goal.target) {
 			return w().higher;
 		}
+		if (goal?.of === 'orders' && !goal.reached && results.now.people && !results.starts) {
+			return w().unsold;
+		}
 		if (goal && !goal.over && !goal.on && !goal.early && !results.starts) {
 			return w().behind;
 		}

@@ -44,6 +44,7 @@
 	{#each steps as [title, code] (code)}<p class="title">{title}<CopyButton text={code} alone /></p>
 		<pre>{code}</pre>{/each}
 	<p class="second">{w().confirm}</p>
+	{#if links}<p class="second">{w().credited}</p>{/if}
 	{#if session.may('import-conversions')}<a href="/customers">{w().importOrders}</a>{/if}
 	<a href="/docs#create-conversion" target="_blank">{w().otherWays}</a>
 	{#snippet actions()}<Button kind="main" onclick={done}>{common().close}</Button>{/snippet}

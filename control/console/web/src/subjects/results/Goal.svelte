@@ -20,6 +20,7 @@
 	</span>
 	<span class="soft">{percent(Math.floor((100 * goal.reached) / goal.target) / 100)}</span>
 </p>
+{#if goal.of === 'orders' && !goal.reached}<p class="second">{w().credited}</p>{/if}
 
 <style>
 	.track {

@@ -156,6 +156,9 @@ export const resultsWords = words({
 		confirm:
 			'Orders reported by a browser can be forged, so they are marked “not confirmed” and earn no commission until your shop’s server or an imported table reports the same order number.',
 		importOrders: 'Import a table of orders',
+		credited:
+			'An order counts for a campaign only if it carries the click id of one of its links (the column sclid in a table), ' +
+			'or its customer last came through one. Other orders count only in the results of all links.',
 		currency: 'EUR',
 		otherWays: 'You can also report orders from the shop’s server, an ad network or a CSV file',
 		trial: (of: string) => `A or B? ${of}`,
@@ -386,6 +389,8 @@ export const resultsWords = words({
 		confirm:
 			'浏览器上报的订单可能被伪造，所以先标为“还没确认”，也不算佣金。商店的服务器上报同一个订单号，或者导入订单表之后，就算确认了。',
 		importOrders: '导入订单表',
+		credited:
+			'只有带着活动短链的点击编号（订单表里的 sclid 列），或者客户上一次是从活动短链来的订单，才算进活动。其他订单只算在全部短链的数据里。',
 		currency: 'CNY',
 		otherWays: '也可以由商店服务器、广告平台或表格上报',
 		trial: (of: string) => `A 还是 B？${of}`,
