@@ -2821,6 +2821,9 @@ type LiveSlot struct {
 	// When the members were counted: visitors are counted from then on. If left out,
 	// counting continues, or restarts now if the number of members has changed.
 	Counted *time.Time `json:"counted,omitempty"`
+	// Whether it is due only because few places are left: it needs a spare group, not a new
+	// code.
+	Crowded bool `json:"crowded,omitempty"`
 	// Whether new visitors are shown its code.
 	Current bool `json:"current"`
 	// How many visitors per day are shown the code, if it belongs to a staff member who
@@ -4508,6 +4511,9 @@ type Step struct {
 	// winner: one destination in a split performs better. One of dead, full, codeless,
 	// untracked, refused, silent, expiring, unseen, winner.
 	Kind string `json:"kind"`
+	// With expiring: places left in the group, if it needs a spare group and not a new
+	// code.
+	Left int `json:"left,omitempty"`
 	// With untracked: number of these links.
 	Links int `json:"links,omitempty"`
 	// Kind of the link, as in links.

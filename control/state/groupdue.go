@@ -67,6 +67,13 @@ func Due(r raftstore.Reader, l *link.Link, now time.Time) (due []*statepb.EventS
 	return due, nil
 }
 
+// IsCrowded reports whether a group that Due returned is due only because few places are left. It needs a spare group,
+// as a new code would not help.
+func IsCrowded(s *statepb.EventSlot, now time.Time) bool {
+	endsSoon := s.GetEnds() != 0 && time.Unix(s.GetEnds(), 0).Before(now.Add(dueWithin))
+	return !s.GetWaits() && !endsSoon && s.GetLeft() > 0
+}
+
 func isClosed(l *link.Link, now time.Time) bool {
 	return l.State != link.StateActive || l.NotAfter != nil && !now.Before(*l.NotAfter)
 }

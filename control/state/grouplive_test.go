@@ -238,6 +238,9 @@ func TestLiveDue(t *testing.T) {
 	var names []string
 	for _, s := range due {
 		names = append(names, s.GetName())
+		if crowded := state.IsCrowded(s, c.now); crowded != (s.GetName() == "nearly full") {
+			t.Errorf("%s: crowded is %t", s.GetName(), crowded)
+		}
 	}
 	if got := strings.Join(names, ", "); got != "ends soon, nearly full, ended, waits" {
 		t.Errorf("due are %s", got)

@@ -51,6 +51,7 @@ type slotBody struct {
 	Few     bool    `json:"few" doc:"Whether few places are left; if so, replacing the code requires the members field, or another=true."`
 	Current bool    `json:"current" doc:"Whether new visitors are shown its code."`
 	Due     bool    `json:"due" doc:"Whether it needs attention: it has no code, its code ends within a day and a half, or few places are left and no other group can take its visitors."`
+	Crowded bool    `json:"crowded,omitempty" doc:"Whether it is due only because few places are left: it needs a spare group, not a new code."`
 }
 
 // slotBodyOf returns a group as somebody sees it. Its counts are only for those who may see clicks.
@@ -61,6 +62,7 @@ func slotBodyOf(caller endpoint.Caller, status livecode.Status) slotBody {
 		Few:     status.Few,
 		Current: status.Current,
 		Due:     status.Due,
+		Crowded: status.Crowded,
 	}
 	if caller.SeesClicks() {
 		body.Joined = status.Joined

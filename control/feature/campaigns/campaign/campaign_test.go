@@ -122,6 +122,9 @@ More: https://go.example/r`,
 	unstarted := week(5, 0)
 	unstarted.Starts, unstarted.Goal = "2027-01-09", &campaign.Goal{Of: "clicks", Target: 50}
 	early.Goal = &campaign.Goal{Of: "members", Target: 50}
+	unsold, crowded := week(5, 0), week(5, 0)
+	unsold.Goal = &campaign.Goal{Of: "orders", Target: 20}
+	crowded.Steps = []campaign.Step{{Kind: "expiring", Group: "A", Left: 10}}
 	for _, test := range []struct {
 		of      campaign.Results
 		chinese string
@@ -133,6 +136,8 @@ More: https://go.example/r`,
 		{slow, "访问 5 次。\n\n目标 100 单，已经做到 5 单。照现在的速度，结束时还差 40 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want. At this pace, we will be 40 short at the end."},
 		{soon, "访问 5 次。\n\n目标 100 单，已经做到 5 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want."},
 		{unstarted, "活动 1月9日才开始，以上数据不计入活动。", "5 clicks.\n\nThe campaign starts on 9 January, so none of this counts yet."},
+		{unsold, "从活动短链来的订单，才算进活动。", "or its customer last came through one."},
+		{crowded, "“A”只剩 10 个名额，请加一个备用群。", "“A” has only 10 places left: please add a spare group."},
 		{early, "没有人访问。\n\n目标 50 人，现在还是 0。", "No clicks.\n\nThe goal is 50 members; there are none yet."},
 	} {
 		if got := test.of.Text(true, ""); !strings.HasSuffix(got, test.chinese) {

@@ -139,6 +139,7 @@ type Step struct {
 	LinkKind string `json:"place,omitempty" doc:"Kind of the link, as in links."`
 	Group    string `json:"group,omitempty" doc:"Name of the live code's group."`
 	Slot     uint32 `json:"slot,omitempty" doc:"Id of that group."`
+	Left     uint32 `json:"left,omitempty" doc:"With expiring: places left in the group, if it needs a spare group and not a new code."`
 	Branch   string `json:"branch,omitempty" doc:"With unseen: the topic of the live code whose poster nobody has scanned."`
 	Links    int    `json:"links,omitempty" doc:"With untracked: number of these links."`
 	Platform string `json:"platform,omitempty" doc:"Id of the app's platform."`

@@ -16,7 +16,7 @@ func (r *Results) Text(chinese bool, more string) string {
 	w := newWords(chinese)
 	head := strings.Join(append([]string{w.head(r)}, r.Limits(chinese)...), "\n")
 	totals := w.join([]string{w.clicks(r), w.orders(r), w.refunds(r)})
-	parts := []string{head, totals, w.ranking(r), w.goal(r), w.next(r)}
+	parts := []string{head, totals, w.ranking(r), w.join([]string{w.goal(r), w.uncredited(r)}), w.next(r)}
 	if more != "" {
 		parts = append(parts, w.say("详细数据 %s", "More: %s", more))
 	}
@@ -213,6 +213,17 @@ func (w words) goal(r *Results) string {
 	return w.say("整个活动：%s", "The whole campaign: %s", w.progress(r))
 }
 
+// uncredited says which orders count, where a campaign that aims at orders has none: the shop may well have some.
+func (w words) uncredited(r *Results) string {
+	if r.Goal == nil || r.Goal.Of != ofOrders || r.Goal.Reached > 0 || r.Starts != "" {
+		return ""
+	}
+	return w.say(
+		"只有带着活动短链的点击编号，或者客户上一次是从活动短链来的订单，才算进活动。",
+		"An order counts only if it carries the click id of one of the campaign’s links, or its customer last came through one.",
+	)
+}
+
 // lastDay returns the last day that the whole campaign has had so far.
 func (r *Results) lastDay() string {
 	zone, err := time.LoadLocation(r.TimeZone)
@@ -278,6 +289,14 @@ func (w words) next(r *Results) string {
 	return some.Say(w.chinese)
 }
 
+func (w words) expiring(s Step) string {
+	if s.Left == 0 {
+		return w.say("“%s”的群二维码该换了。", "“%s” needs a new code soon.", s.Group)
+	}
+	places := w.count(uint64(s.Left), "%d 个名额", "place")
+	return w.say("“%s”只剩 %s，请加一个备用群。", "“%s” has only %s left: please add a spare group.", s.Group, places)
+}
+
 func (w words) step(s Step) string {
 	switch s.Kind {
 	case "dead":
@@ -287,7 +306,7 @@ func (w words) step(s Step) string {
 	case "codeless":
 		return w.say("“%s”没有能用的群二维码，请上传一个。", "“%s” has no code that works: please upload one.", s.Group)
 	case "expiring":
-		return w.say("“%s”的群二维码该换了。", "“%s” needs a new code soon.", s.Group)
+		return w.expiring(s)
 	case "untracked":
 		return w.say(
 			"有 %s还没开启订单统计，带来的订单算不进来。", "Order tracking is off for %s, so orders may be missing.",

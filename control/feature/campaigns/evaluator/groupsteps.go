@@ -24,10 +24,19 @@ func (e *evaluation) groupSteps(context.Context) ([]campaign.Step, error) {
 			step := code.step(e.groupTrouble(group))
 			step.Group = group.GetName()
 			step.Slot = group.GetId()
+			step.Left = e.lastPlaces(group)
 			steps = append(steps, step)
 		}
 	}
 	return steps, nil
+}
+
+// lastPlaces returns the places left in a group that is due only because they are few, and otherwise 0.
+func (e *evaluation) lastPlaces(group *statepb.EventSlot) uint32 {
+	if !state.IsCrowded(group, e.asked.At) {
+		return 0
+	}
+	return group.GetLeft()
 }
 
 // groupTrouble returns the kind of step for a group that is due.

@@ -36,6 +36,8 @@ type Status struct {
 	Left  *uint32
 	// Few says that few places are left, Current that new visitors see its code, and Due that it needs attention.
 	Few, Current, Due bool
+	// Crowded says that it is due only because few places are left.
+	Crowded bool
 }
 
 // Statuses returns the status of each group of a live code, in order.
@@ -50,7 +52,9 @@ func Statuses(r raftstore.Reader, view *catalog.View, l *link.Link, now time.Tim
 	for i, slot := range l.Live.Slots {
 		status := &statuses[i]
 		status.Slot = slot
-		status.Due = slices.ContainsFunc(due, func(other *statepb.EventSlot) bool { return other.GetId() == slot.ID })
+		at := slices.IndexFunc(due, func(other *statepb.EventSlot) bool { return other.GetId() == slot.ID })
+		status.Due = at >= 0
+		status.Crowded = status.Due && state.IsCrowded(due[at], now)
 		if err := status.readCounts(r, l, today, now); err != nil {
 			return nil, err
 		}

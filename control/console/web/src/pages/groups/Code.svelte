@@ -3,7 +3,7 @@
 	import { settle } from '../../api/settle';
 	import { copy } from '../../app/clipboard';
 	import Lazy from '../../app/Lazy.svelte';
-	import { linkPath } from '../../app/route.svelte';
+	import { linkPath, route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
 	import Button from '../../parts/Button.svelte';
@@ -46,7 +46,8 @@
 	} = $props();
 
 	let asking = $state('');
-	let editing = $state(false);
+	// svelte-ignore state_referenced_locally
+	let editing = $state(route.query.get('edit') === `${code.domain}/${code.slug}`);
 	let poster: 'code' | 'poster' | '' = $state('');
 	let next = $state('');
 	let farewell = $state('');
@@ -101,6 +102,7 @@
 
 	async function edited(link?: Link) {
 		editing = false;
+		route.set({ edit: '' });
 		if (link) {
 			toasts.show(w().changed(nameOf(code)), async () => {
 				const why = await takeBack(code, `"${link.revision}"`);

@@ -55,6 +55,7 @@
 			!!slot.size &&
 			!code.slots?.some((s) => s !== slot && s.state === 'open' && (!s.topic || s.topic === slot.topic)),
 	);
+	const expires = $derived(slot.due && slot.state === 'open' && !slot.crowded);
 	const about = $derived(
 		[
 			slot.topic,
@@ -67,7 +68,7 @@
 					? w().today(slot.shown ?? 0, places)
 					: w().anyNumber,
 			last ? w().last : '',
-			slot.ends && !(slot.due && slot.state === 'open') ? w().until(moment(slot.ends)) : '',
+			slot.ends && !expires ? w().until(moment(slot.ends)) : '',
 		]
 			.filter(Boolean)
 			.join(' · '),
@@ -142,7 +143,7 @@
 						? 'paused'
 						: kinds[slot.state]}
 			>
-				{slot.due && slot.state === 'open' && slot.ends ? w().until(moment(slot.ends)) : w()[turn]}
+				{expires && slot.ends ? w().until(moment(slot.ends)) : w()[turn]}
 			</State>{/if}<br /><span class="second">{about}</span>
 	</div>
 	{#if session.may('put-live-slot-code')}

@@ -11,7 +11,7 @@
 	import { day, escapeControls, moment, number, percent, weekday } from '../../text/format';
 	import { toField } from '../../text/local';
 	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
-	import { slotPath } from '../../subjects/group/groups';
+	import { editPath, slotPath } from '../../subjects/group/groups';
 	import { replaceWords } from '../../subjects/group/replaceWords';
 	import { careWords, groupWords } from '../../subjects/group/words';
 	import { top, totals } from '../../subjects/clicks/stats';
@@ -40,6 +40,8 @@
 
 	const { weeks, undecided } = $derived(agenda);
 	const { entries, posts, due, quiet, all, left } = $derived(choresOf(agenda));
+	const expiring = $derived(due.filter(({ slot }) => !slot.crowded));
+	const crowded = $derived(due.filter(({ slot }) => slot.crowded));
 	/** The next thing to do has the one filled button. */
 	const first = $derived(
 		posts.find((p) => !p.done)?.key ?? (due.length ? 'code' : quiet.length ? 'quiet' : 'partner'),
@@ -172,11 +174,11 @@
 		{:else}
 			<p class="soft">{w().noPost} <a class="way" href="/groups/week">{w().plan}</a></p>
 		{/each}
-		{#if due.length}
+		{#if expiring.length}
 			<section>
 				<h2>{w().codes}</h2>
 				<ul>
-					{#each due as { code, slot }, i (code.domain + code.slug + slot.id)}
+					{#each expiring as { code, slot }, i (code.domain + code.slug + slot.id)}
 						<li>
 							<div>
 								<strong>{escapeControls(slot.name ?? '')}</strong><br /><span class="warn">
@@ -190,6 +192,28 @@
 							<Button kind={first === 'code' && i === 0 ? 'main' : 'tool'} href={slotPath(code, slot)}>
 								{slot.url ? groupWords().replace : groupWords().first}
 							</Button>
+						</li>
+					{/each}
+				</ul>
+			</section>
+		{/if}
+		{#if crowded.length}
+			<section>
+				<h2>{w().spares}</h2>
+				<ul>
+					{#each crowded as { code, slot }, i (code.domain + code.slug + slot.id)}
+						{@const kind = first === 'code' && !expiring.length && i === 0 ? 'main' : 'tool'}
+						<li>
+							<div>
+								<strong>{escapeControls(slot.name ?? '')}</strong><br /><span class="warn">
+									{w().crowded(slot.left)}
+								</span>
+							</div>
+							{#if session.may('update-link')}
+								<Button {kind} href={editPath(code)}>{w().addSpare}</Button>
+							{:else}
+								<Button {kind} href={slotPath(code, slot)}>{groupWords().replace}</Button>
+							{/if}
 						</li>
 					{/each}
 				</ul>

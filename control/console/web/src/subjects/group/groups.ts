@@ -41,6 +41,10 @@ export const byName = <T extends Pick<LiveCode, 'title' | 'slug'>>(all: T[]): T[
 export const slotPath = (code: Pick<LiveCode, 'domain' | 'slug'>, slot: Pick<Slot, 'id'>): string =>
 	`/groups/${code.domain}/${encodeURIComponent(code.slug)}/${slot.id}`;
 
+/** The address of the form in which groups are added to a live code. */
+export const editPath = (code: Pick<LiveCode, 'domain' | 'slug'>): string =>
+	`/groups?${new URLSearchParams({ edit: `${code.domain}/${code.slug}` })}`;
+
 /** The groups that need a code, or a new one. */
 export const dueOf = (codes: LiveCode[]): { code: LiveCode; slot: Slot }[] =>
 	byName(codes)

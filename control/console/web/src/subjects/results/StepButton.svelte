@@ -8,7 +8,7 @@
 	import Button from '../../parts/Button.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import { common } from '../../text/common';
-	import { slotPath } from '../group/groups';
+	import { editPath, slotPath } from '../group/groups';
 	import { endSplit, readLink, trackOrders, undoChange, untracked } from './actions';
 	import { stepWords as w } from './stepWords';
 
@@ -40,6 +40,9 @@
 
 	const path = $derived({ domain: step.domain, slug: step.slug ?? '' });
 	const href = $derived.by(() => {
+		if (step.left) {
+			return editPath(path);
+		}
 		if (step.slot) {
 			return slotPath(path, { id: step.slot });
 		}
@@ -103,7 +106,7 @@
 	const close = () => (shown = undefined);
 </script>
 
-{#if session.may(rights[step.kind])}
+{#if session.may(step.left ? 'update-link' : rights[step.kind])}
 	{#if href}
 		<Button kind={step.kind === 'dead' ? 'second' : 'tool'} {href}>{verb}</Button>
 	{:else}

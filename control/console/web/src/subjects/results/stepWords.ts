@@ -14,11 +14,14 @@ const english: Texts = {
 	dead: (s) => [`${s.title} leads to a missing page.`, `Since ${since(s)}.`, 'Change destination'],
 	full: (s) => [`${s.group} is full.`, 'People who scan its code cannot join.', 'Replace the code'],
 	codeless: (s) => [`${s.group} has no code that works.`, 'Nobody can join it.', 'Add the code'],
-	expiring: (s) => [
-		`${s.group} needs a new code soon.`,
-		'It is nearly full, or about to expire.',
-		'Replace the code',
-	],
+	expiring: (s) =>
+		s.left
+			? [
+					`${s.group} has only ${s.left === 1 ? '1 place' : `${s.left} places`} left.`,
+					'No other group can take its visitors.',
+					'Add a spare group',
+				]
+			: [`${s.group} needs a new code soon.`, 'Its code is about to expire.', 'Replace the code'],
 	untracked: (s) => [
 		`Order tracking is off for ${s.links === 1 ? '1 link' : `${number(s.links ?? 0)} links`}.`,
 		'Your shop cannot tell which link an order came from, so orders may be missing here.',
@@ -51,7 +54,10 @@ const chinese: Texts = {
 	dead: (s) => [`“${s.title}”的网页打不开了。`, `${since(s)}起。`, '换网址'],
 	full: (s) => [`“${s.group}”满了。`, '扫码的人进不了群。', '换群二维码'],
 	codeless: (s) => [`“${s.group}”没有能用的群二维码。`, '现在谁也进不了这个群。', '上传群二维码'],
-	expiring: (s) => [`“${s.group}”的群二维码该换了。`, '群快满了，或者二维码快过期了。', '换群二维码'],
+	expiring: (s) =>
+		s.left
+			? [`“${s.group}”只剩 ${s.left} 个名额。`, '满了以后，没有别的群可以进。', '加备用群']
+			: [`“${s.group}”的群二维码该换了。`, '二维码快过期了。', '换群二维码'],
 	untracked: (s) => [
 		`有 ${number(s.links ?? 0)} 条短链还没开启订单统计。`,
 		'商店不知道订单来自哪条短链，这里的订单可能不全。',
@@ -87,6 +93,7 @@ export const stepWords = words({
 		early: 'It is too early to say: some links or posters have had no clicks yet.',
 		filtered: 'Advice is about the whole campaign: show all clicks to see it.',
 		behind: 'Post the links again, or in more places.',
+		unsold: 'There are clicks, but no order is credited to them. If the shop has orders, check that they carry the click id.',
 		higher: 'You have reached the goal. You can set a higher one in the campaign’s settings.',
 		today: (n: number) => (n === 1 ? '1 thing is waiting under Today' : `${n} things are waiting under Today`),
 		usedForAll: (letter: string) => `The A/B test has ended: page ${letter} gets its visitors.`,
@@ -100,6 +107,7 @@ export const stepWords = words({
 		early: '现在下结论还太早：有的短链或海报还没有访问。',
 		filtered: '建议是针对整个活动的，取消筛选后查看。',
 		behind: '把短链再发一遍，或者多发几个地方。',
+		unsold: '有访问，但还没有订单算到这些短链上。商店已经有订单的话，看看订单有没有带上点击编号。',
 		higher: '目标已经达成，可以在活动设置里定一个更高的。',
 		today: (n: number) => `“今天”里还有 ${n} 件事`,
 		usedForAll: (letter: string) => `A/B 测试已结束，访客都去 ${letter} 页。`,
