@@ -27,10 +27,11 @@ func (c *Campaign) HasChosen(w *Webhook) bool {
 	})
 }
 
-// MayChoose reports whether a webhook is open to a campaign: one that is limited to other links is not.
-func (c *Campaign) MayChoose(w *Webhook) bool {
+// MayChoose reports whether a webhook is open to a campaign: one that is limited to other links is not. Tags are those
+// whose links are all in the campaign's place, because anybody can give a campaign any tag.
+func (c *Campaign) MayChoose(w *Webhook, tags []string) bool {
 	sameDomain := w.GetDomain() == "" || w.GetDomain() == c.OnDomain()
-	sameTag := w.GetTag() == "" || w.GetTag() == c.GetTag()
+	sameTag := w.GetTag() == "" || slices.Contains(tags, w.GetTag())
 	return sameDomain && sameTag && w.GetSlug() == ""
 }
 

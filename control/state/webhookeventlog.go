@@ -124,7 +124,7 @@ func (a *applier) newEvent(kind string, number, count int, links ...*statepb.Eve
 // sendEvents puts the command's events that a webhook wants into its outbox.
 func (a *applier) sendEvents(w *Webhook) error {
 	gets := func(e *event) bool {
-		isChosen := e.campaign != nil && e.campaign.HasChosen(w) && e.campaign.MayChoose(w)
+		isChosen := e.campaign != nil && e.campaign.HasChosen(w) && e.campaign.MayChoose(w, e.link.GetTags())
 		return isChosen || slices.Contains(w.GetEvents(), e.kind) && w.wants(e.link)
 	}
 	for _, e := range a.told(gets) {

@@ -39,12 +39,20 @@ func (s *Service) registerReports(to *endpoint.Operations) {
 	endpoint.Register(to, send, s.sendReport)
 }
 
+// mailRate is how often one user or token may have reports mailed by each node. Editors can enter any address, and
+// the mail comes from the operator's server.
+var mailRate = auth.Rate{PerSecond: 1 / time.Hour.Seconds(), Burst: 20}
+
 func (s *Service) sendReport(ctx context.Context, in *sendReportInput) (*endpoint.ChangeResult, error) {
 	saved, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*state.Campaign, error) {
 		return s.reportingCampaign(ctx, r, in.Name)
 	})
 	if err != nil {
 		return nil, err
+	}
+	isMailed := len(saved.GetRecipients().GetMail()) > 0
+	if isMailed && !s.mailedReports.Take(endpoint.Actor(ctx), mailRate, time.Now()).OK {
+		return nil, endpoint.Problem(http.StatusConflict, "you have mailed many reports today; try again in an hour")
 	}
 	report := schedule.ReportNow(saved, s.Now())
 	operation, err := s.announceOperation(ctx, &report)

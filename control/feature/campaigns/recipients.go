@@ -134,7 +134,7 @@ func (s *Service) fillWebhooks(body *recipientsBody, r raftstore.Reader, saved *
 	}
 	mandates := state.NewMandates(r, s.Now())
 	body.Webhooks, body.Choices = []string{}, []webhookChoice{}
-	for _, hook := range slices.DeleteFunc(all, func(hook state.Webhook) bool { return !saved.MayChoose(&hook) }) {
+	for _, hook := range slices.DeleteFunc(all, func(hook state.Webhook) bool { return !saved.MayChoose(&hook, tags) }) {
 		holds, err := mandates.Holds(hook.Mandate())
 		if err != nil {
 			return err
@@ -146,7 +146,7 @@ func (s *Service) fillWebhooks(body *recipientsBody, r raftstore.Reader, saved *
 		body.Choices = append(body.Choices, webhookChoice{
 			Name:   hook.GetName(),
 			Format: hook.GetFormat(),
-			Always: wantsReports && (hook.GetTag() == "" || slices.Contains(tags, hook.GetTag())),
+			Always: wantsReports,
 			Paused: hook.GetPaused() || !holds,
 		})
 	}
@@ -163,7 +163,7 @@ func (s *Service) putRecipients(ctx context.Context, in *putRecipientsInput) (*r
 		if recipients.Mail, err = checkMail(ctx, r, saved, in.Body.Mail); err != nil {
 			return nil, err
 		}
-		if recipients.Webhooks, err = checkWebhooks(r, saved, in.Body.Webhooks); err != nil {
+		if recipients.Webhooks, err = s.checkWebhooks(r, saved, in.Body.Webhooks); err != nil {
 			return nil, err
 		}
 		changed := proto.CloneOf(saved.Campaign)
@@ -217,7 +217,12 @@ func checkMail(
 }
 
 // checkWebhooks returns the webhooks with some names, if the campaign may choose them all.
-func checkWebhooks(r raftstore.Reader, saved *state.Campaign, names []string) ([]*statepb.ChosenWebhook, error) {
+func (s *Service) checkWebhooks(r raftstore.Reader, saved *state.Campaign, names []string) ([]*statepb.ChosenWebhook, error) {
+	report := schedule.ReportNow(saved, s.Now())
+	tags, err := report.Tags(r, s.Search)
+	if err != nil {
+		return nil, err
+	}
 	all, err := state.Webhooks(r)
 	if err != nil {
 		return nil, err
@@ -225,7 +230,7 @@ func checkWebhooks(r raftstore.Reader, saved *state.Campaign, names []string) ([
 	var chosen []*statepb.ChosenWebhook
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		i := slices.IndexFunc(all, func(hook state.Webhook) bool { return hook.GetName() == name })
-		if i < 0 || !saved.MayChoose(&all[i]) {
+		if i < 0 || !saved.MayChoose(&all[i], tags) {
 			return nil, endpoint.InvalidField("webhooks", name,
 				"is not a webhook that this campaign can choose; its recipients list those")
 		}

@@ -1,6 +1,7 @@
 package campaigns
 
 import (
+	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/campaigns/evaluator"
 	"suodi/control/feature/stats"
@@ -14,6 +15,8 @@ type Service struct {
 	evaluator *evaluator.Evaluator
 	pageLocks pageLocks
 	pages     pageCache
+
+	mailedReports auth.Limiter
 }
 
 // New returns the feature for one node.

@@ -236,6 +236,9 @@ func (c *Checker) partnersByName(ctx context.Context) (partnerNames, error) {
 	})
 	names := partnerNames{}
 	for _, p := range all {
+		if p.GetSpace() != c.grant.Space {
+			continue // Somebody who works for several clients must not credit another client's Anna by chance.
+		}
 		for _, called := range []string{p.GetTitle(), p.GetCustomer()} {
 			key := partnerName{p.GetDomain(), strings.ToLower(called)}
 			if other, taken := names[key]; taken && other != p.GetName() {
