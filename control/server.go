@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc"
 
 	"suodi/control/api"
+	"suodi/control/api/chinese"
 	"suodi/control/api/consolecert"
 	"suodi/control/cluster"
 	"suodi/control/cluster/admission"
@@ -192,7 +193,8 @@ func (s *Server) compose() {
 		TrashEvery: c.TrashEvery, CheckEvery: c.CheckEvery, CheckPause: c.CheckPause, OutgoingTimeout: c.OutgoingTimeout, JudgeEvery: c.JudgeEvery,
 		WebhookAddresses: c.addresses(c.PrivateWebhooks), PrivateDestinations: c.PrivateDestinations, DNSProgram: c.DNSProgram,
 		Version: c.Version, Logger: c.Logger, Registerer: s.registry, KeepRows: s.detailsKeeper().Keep,
-		Mail: func(ctx context.Context, to, subject, text string) error { return s.admin.Mail(ctx, to, subject, text) },
+		ToChinese: chinese.Translate,
+		Mail:      func(ctx context.Context, to, subject, text string) error { return s.admin.Mail(ctx, to, subject, text) },
 	})
 	s.examples.version = c.Version
 	s.country, _ = country.Open(country.Config{Path: c.CountryDB, Logger: c.Logger.With("part", "country")}) // fails only for a negative interval

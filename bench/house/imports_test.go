@@ -174,7 +174,7 @@ var houseRules = append(featureRules(), []forbidden{
 
 // features are the folders of control/feature, in the order in which they may use each other.
 var features = []string{
-	"links", "stats", "transfer", "domains", "filters", "groups", "campaigns", "customers", "kits", "partners",
+	"links", "stats", "transfer", "filters", "domains", "groups", "campaigns", "customers", "kits", "partners",
 	"people", "webhooks", "fleet",
 }
 

@@ -104,6 +104,25 @@ func riskyChanges() map[string]riskyChange {
 			func(n *node) { n.push("x?promote=all&confirm=x", limits("9000/second")).want(201) },
 			"POST", "/v1/filters/x?promote=all", limits("1/second"), "x", "once a limit",
 		},
+		"ten minutes a day": {
+			nil, "POST", "/v1/filters/x?promote=all",
+			oneRule(fmt.Sprintf(`when: visit.hour == %d && visit.minute >= 10 && visit.minute < 20, then: deny`, (soon.Hour()+12)%24)),
+			"x", "that happens at",
+		},
+		"a rollback": {
+			func(n *node) {
+				n.push("x?promote=all&confirm=x", everybody).want(201)
+				n.push("x?promote=all", ruleSet("x", "qq")).want(201)
+			},
+			"POST", "/v1/filters/x/rollback", "", "x", "refuse 200 of 200",
+		},
+		"one step too many": {
+			func(n *node) {
+				listed(n)
+				n.do("PUT", "/v1/lists/bad?confirm=bad", "198.51.0.0/18\n198.51.64.0/19\n", "Content-Type", "text/plain").want(200)
+			},
+			"PATCH", "/v1/lists/bad", `{"add":["198.51.96.0/20"]}`, "bad", "together with the other rules, 112 would be refused",
+		},
 		"a guide for browsers": {nil, "POST", "/v1/filters/x?promote=all", oneRule(`when: "true", then: guide`), "x", "divert 200 of 200"},
 		"an entry of a list":   {listed, "PATCH", "/v1/lists/bad", `{"add":["0.0.0.0/0"]}`, "bad", "refuse 200 of 200"},
 		"a whole list":         {listed, "PUT", "/v1/lists/bad", "198.51.0.0/18\n198.51.99.7\n", "bad", "refuse 65 of 200"},

@@ -3817,6 +3817,14 @@ type RollbackFilterRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is
 	// 412 with the type urn:suodi:problem:dry-run.
 	SuodiDryRun bool
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
 	// Fail with 412 unless this is the filter's current ETag.
 	IfMatch string
 	Change  Change
@@ -3825,7 +3833,7 @@ type RollbackFilterRequest struct {
 // RollbackFilter is POST /v1/filters/{name}/rollback: end the canary, or return to the
 // previously active version.
 func (c *Client) RollbackFilter(ctx context.Context, r RollbackFilterRequest) (*Filter, *Response, error) {
-	return fetch[Filter](ctx, c, Call{Method: http.MethodPost, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/rollback", IfMatch: r.IfMatch, Change: r.Change})
+	return fetch[Filter](ctx, c, Call{Method: http.MethodPost, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/rollback", Query: query(r), IfMatch: r.IfMatch, Change: r.Change})
 }
 
 // RotateTokenRequest holds the parameters of RotateToken.

@@ -3,6 +3,7 @@ package leader
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"suodi/control/cluster"
 	"suodi/control/feature/filters/rollout"
@@ -26,10 +27,15 @@ func (c canaries) Canaries() (list []rollout.Canary, err error) {
 			if canary == nil {
 				continue
 			}
+			events, err := state.Events(v, filter.GetName())
+			if err != nil {
+				return err
+			}
 			t := canary.GetTrial()
 			list = append(list, rollout.Canary{
 				Filter: filter.GetName(), Started: feed.ToRevision(canary.GetStarted()),
 				InForce: filter.GetCurrent(), Version: canary.GetVersion(), Edges: t.GetEdges(),
+				IsFirstRun: isFirstRun(events, canary.GetVersion()),
 				Thresholds: rollout.Thresholds{
 					MaxFailures: t.GetMaxFailures(), MaxChange: t.GetMaxChange(), MinVisits: uint64(t.GetMinVisits()),
 				},
@@ -38,6 +44,17 @@ func (c canaries) Canaries() (list []rollout.Canary, err error) {
 		return err
 	})
 	return list, err
+}
+
+// isFirstRun reports whether nothing has happened to a version but its push and the start of its trial.
+func isFirstRun(events []*statepb.FilterEvent, version uint32) bool {
+	var happened []statepb.Happened
+	for _, event := range events {
+		if event.GetVersion() == version {
+			happened = append(happened, event.GetWhat())
+		}
+	}
+	return slices.Equal(happened, []statepb.Happened{statepb.Happened_HAPPENED_PUSHED, statepb.Happened_HAPPENED_CANARY_STARTED})
 }
 
 func (c canaries) Readings(filter string) (readings []rollout.Reading) {

@@ -40,6 +40,8 @@ type Config struct {
 	// WebhookAddresses allows webhooks at some addresses outside the public internet; nil: none.
 	WebhookAddresses    func(netip.AddrPort) bool
 	PrivateDestinations bool // the same for link checks
+	// ToChinese translates the sentences of events, and reports whether some are left as they are.
+	ToChinese func(string) (string, bool)
 	// Mail sends the messages of webhooks that lead to an address.
 	Mail       func(ctx context.Context, to, subject, text string) error
 	DNSProgram string // answers dns-01; see certificates.Config

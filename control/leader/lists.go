@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"suodi/control/api/chinese"
 	"suodi/control/cluster"
 	"suodi/control/feature/filters/blocklist"
 	"suodi/control/feature/filters/namedlist"
@@ -41,6 +40,8 @@ type listFetcher struct {
 	logger *slog.Logger
 	risks  *risk.Assessor
 	tried  map[string]listTry // by name
+
+	toChinese func(string) (string, bool)
 }
 
 // listTry is when a list was fetched, and when it is due again.
@@ -60,7 +61,8 @@ func newListFetcher(config Config) *listFetcher {
 	})
 	return &listFetcher{
 		node: config.Node, client: &http.Client{Transport: transport, Timeout: time.Minute}, logger: config.Logger.With("part", "lists"), tried: map[string]listTry{},
-		risks: &risk.Assessor{Stage: &staging.Stage{Backend: config.Node}, Catalog: catalog.NewCache(), Now: config.Node.Now},
+		risks:     &risk.Assessor{Stage: &staging.Stage{Backend: config.Node}, Catalog: catalog.NewCache(), Now: config.Node.Now},
+		toChinese: config.ToChinese,
 	}
 }
 
@@ -122,7 +124,7 @@ func (f *listFetcher) update(ctx context.Context, l state.Blocklist) (found bool
 		return false, err // it is tried again soon
 	}
 	if fetched.risks != "" {
-		translated, _ := chinese.Translate(fetched.risks)
+		translated, _ := f.toChinese(fetched.risks)
 		_, err = f.propose(ctx, fetched.change.Note(fetched.risks, translated))
 	}
 	return true, err

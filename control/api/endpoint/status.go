@@ -155,7 +155,7 @@ func fromRefusal(refused *state.RefusedError) *huma.ErrorModel {
 			name+" cannot be the name of both the console and short links; use a different name for each")
 	case statepb.Refusal_REFUSAL_NO_VERSION:
 		return Problem(http.StatusConflict,
-			"filter "+name+" has no such version: nothing is staged or active; push a version, or use one that GET /v1/filters/{name}/versions lists (suodi filter promote NAME --version N)")
+			"filter "+name+" has no such version: nothing is staged, or there is nothing to go back from; push a version, or use one that GET /v1/filters/{name}/versions lists (suodi filter promote NAME --version N)")
 	case statepb.Refusal_REFUSAL_KEPT:
 		return Problem(http.StatusConflict, name+" is required: it cannot be removed or moved")
 	case statepb.Refusal_REFUSAL_IN_USE:

@@ -30,7 +30,7 @@ type applying struct {
 	owner              string
 	domains            command.Domains
 	dry, prune, adopt  bool
-	caution            command.Caution
+	caution            *command.Caution
 	canary             string            // the share of visits that changed filters get; empty: all
 	percent            float64           // the same as a number
 	owned              map[string]string // the owning declaration, by thing
@@ -53,7 +53,7 @@ const (
 
 // Command returns the command apply.
 func Command(c *command.Line) *cobra.Command {
-	a := &applying{Line: c}
+	a := &applying{Line: c, caution: &command.Caution{}}
 	cmd := &cobra.Command{
 		Use: "apply DIR|FILE...", Short: "Apply links, domains, filters, webhooks, tokens and more from files",
 		Long: `Apply everything declared in a folder's files (*.yaml, *.yml, *.json): links, domains, platforms, templates, filters,

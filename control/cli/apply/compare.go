@@ -26,6 +26,7 @@ type change struct {
 	etag     string
 	is       map[string]any // as the API has it; of the chain: the request's body
 	wrong    error          // why it cannot be made
+	adopts   bool           // the thing belongs to no declaration yet
 }
 
 // compareAll plans the changes of all declared things.
@@ -51,6 +52,7 @@ func (a *applying) compareAll(ctx context.Context) error {
 			a.note(c.wrong)
 			continue
 		}
+		c.adopts = adopts[i]
 		a.changes = append(a.changes, c)
 		if c.Action == alteration {
 			a.different++

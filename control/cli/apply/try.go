@@ -42,7 +42,7 @@ func (a *applying) try(ctx context.Context) error {
 		if found[i] != nil || !a.api.tries("create-link") {
 			return nil
 		}
-		err := a.tryOne(ctx, c)
+		err := a.asOwnerOf(c).tryOne(ctx, c)
 		if err == nil {
 			return nil
 		}
@@ -64,6 +64,16 @@ func (a *applying) try(ctx context.Context) error {
 	}
 	a.mistakes = append(a.mistakes, slices.DeleteFunc(found, func(err error) bool { return err == nil })...)
 	return err
+}
+
+// asOwnerOf returns who may try a change. What is to be adopted cannot be changed in the declaration's name yet.
+func (a *applying) asOwnerOf(c *change) *applying {
+	if !c.adopts {
+		return a
+	}
+	nobody := *a
+	nobody.owner = ""
+	return &nobody
 }
 
 // tryOne asks whether a change would be accepted. Of what the same files change before, such as the platforms that

@@ -88,7 +88,7 @@ func printFilter(c *command.Line, got *client.Response, f *client.Filter) error 
 	}
 	in := "no version is active"
 	if f.Current == 0 && f.Staged == 0 && f.Canary == nil && f.Halted == nil && f.Newest > 0 {
-		in += fmt.Sprintf(", so the filter lets every visit through; `suodi filter promote %s --version %d` activates the newest version", f.Name, f.Newest)
+		in += fmt.Sprintf(", so the filter lets every visit through; `suodi filter history %s` shows what became of its versions", f.Name)
 	}
 	if f.Current > 0 {
 		in = fmt.Sprintf("version %d is active", f.Current)

@@ -119,6 +119,7 @@ func (f *promoteFlags) fields(cmd *cobra.Command) (fields client.PromoteFields, 
 
 func rollbackCommand(c *command.Line) *cobra.Command {
 	var w command.Waiting
+	var caution command.Caution
 	cmd := &cobra.Command{
 		Use: "rollback NAME", Short: "End a filter's canary, or return to the previous version", Args: usage.Args("the filter's name"),
 		Long: `End a filter's canary if there is one. Otherwise, return to the previously active
@@ -127,7 +128,10 @@ If a canary was halted, the first rollback only says so, and leaves the active v
 		ValidArgsFunction: c.CompleteFilters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			request := client.RollbackFilterRequest{Name: args[0], Change: w.Change()}
-			moved, got, err := command.Ask(cmd.Context(), c, (*client.Client).RollbackFilter, request)
+			moved, got, err := command.Guarded(c, &caution, args[0], func(guard command.Guard) (*client.Filter, *client.Response, error) {
+				request.Strict, request.Confirm = guard.Strict, guard.Confirm
+				return command.Ask(cmd.Context(), c, (*client.Client).RollbackFilter, request)
+			})
 			if err == nil && moved.Halted != nil && !c.JSON {
 				c.Say("%s: %s", moved.Name, output.Printable(moved.Note))
 			}
@@ -135,6 +139,7 @@ If a canary was halted, the first rollback only says so, and leaves the active v
 		},
 	}
 	w.Register(cmd)
+	caution.Register(cmd, "the filter's `name`")
 	return cmd
 }
 

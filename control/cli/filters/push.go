@@ -243,7 +243,8 @@ func printForecast(c *command.Line, f *client.Forecast) {
 		c.Say("  for example %s → %s: %s %s", output.Printable(e.Before), output.Printable(e.After), output.Printable(who), output.Shorten(output.Printable(e.UserAgent), maxShownAgent))
 	}
 	if len(f.MissingFacts) > 0 {
-		c.Say("  it uses facts that were not recorded for recent visits, so the forecast leaves out decisions based on them: %s", strings.Join(f.MissingFacts, ", "))
+		c.Say("warning: recent visits were recorded without %s, so nobody knows how many it refuses or diverts by that; a canary would show it",
+			strings.Join(f.MissingFacts, ", "))
 	}
 	if f.Note != "" {
 		c.Say("  note: %s", output.Printable(f.Note))

@@ -1,11 +1,14 @@
 package filters
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"time"
 	"unique"
@@ -21,8 +24,6 @@ import (
 	"suodi/control/lib/country"
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
-	"suodi/control/state"
-	statecatalog "suodi/control/state/catalog"
 	"suodi/wasm/abi"
 	"suodi/wasm/meter"
 )
@@ -37,6 +38,8 @@ type replayFlags struct {
 
 // againstNothing is the value of --against for a filter that passes every visit.
 const againstNothing = "none"
+
+const passingRules = `{name: none, rules: [{when: "false", then: deny}]}`
 
 func tryCommand(c *command.Line) *cobra.Command {
 	f := &replayFlags{}
@@ -142,7 +145,7 @@ func (f *replayFlags) earlier(ctx context.Context, c *command.Line, name string)
 	case "":
 		return activeVersion(ctx, c, name)
 	case againstNothing:
-		return state.PassModule(), nil, nil
+		return []byte(passingRules), nil, nil
 	}
 	source, err = ReadFile(f.against)
 	return source, []byte(f.params), err
@@ -152,7 +155,7 @@ func activeVersion(ctx context.Context, c *command.Line, name string) (source, p
 	filter, _, err := command.Ask(ctx, c, (*client.Client).GetFilter, client.GetFilterRequest{Name: name})
 	if errors.Is(err, client.ErrNotFound) || err == nil && filter.Current == 0 {
 		c.Say("no version of %s is active, so this compares with a filter that passes every visit", name)
-		return state.PassModule(), nil, nil
+		return []byte(passingRules), nil, nil
 	}
 	if err != nil {
 		return nil, nil, err
@@ -192,10 +195,31 @@ func (l *versionLoader) load(ctx context.Context, file string, source, params []
 	if err != nil {
 		return version, fmt.Errorf("%s is not a valid filter: %w", nameFile(file), err)
 	}
-	if version.Params, err = statecatalog.CompleteParams(admitted.Manifest.Params, params); err != nil {
+	if version.Params, err = declaredParams(admitted.Manifest.Params, params); err != nil {
 		return version, fmt.Errorf("%s: %w; give its parameters with --params", nameFile(file), err)
 	}
 	return version, l.loadLists(ctx, admitted.Manifest.Asked())
+}
+
+// declaredParams returns the parameters that a version gets. Those that only the other version declares are left out.
+func declaredParams(declared map[string]abi.Param, given []byte) ([]byte, error) {
+	values := map[string]json.RawMessage{}
+	if len(given) > 0 {
+		if err := json.Unmarshal(given, &values); err != nil {
+			return nil, fmt.Errorf("the parameters are not a JSON object: %w", err)
+		}
+	}
+	maps.DeleteFunc(values, func(name string, _ json.RawMessage) bool {
+		_, isDeclared := declared[name]
+		return !isDeclared
+	})
+	var kept bytes.Buffer
+	encoder := json.NewEncoder(&kept)
+	encoder.SetEscapeHTML(false) // Parameters cannot have backslashes.
+	if err := encoder.Encode(values); err != nil {
+		return nil, err
+	}
+	return abi.CanonicalParams(declared, kept.Bytes())
 }
 
 func (l *versionLoader) loadLists(ctx context.Context, asks []abi.Ask) (err error) {

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
+	"suodi/control/feature/filters"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -23,7 +23,7 @@ type domainBody struct {
 	Name string `json:"name" doc:"Host, in lower case, without a port."`
 	DomainFields
 	Revision link.Revision `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
-	caution.Warned
+	filters.Warned
 }
 
 func showDomain(view *catalog.View, name link.Domain) domainBody {
@@ -105,7 +105,7 @@ func (s *Service) getDomain(ctx context.Context, in *DomainPath) (*domainOutput,
 type putDomainInput struct {
 	DomainPath
 	endpoint.WriteInput
-	caution.Input
+	filters.GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the domain's current ETag."`
 	Body    DomainFields
 	RawBody []byte
@@ -114,7 +114,7 @@ type putDomainInput struct {
 type patchDomainInput struct {
 	DomainPath
 	endpoint.WriteInput
-	caution.Input
+	filters.GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the domain's current ETag."`
 	Body    endpoint.Patch[DomainFields]
 	RawBody []byte
@@ -126,7 +126,7 @@ func (s *Service) patchDomain(ctx context.Context, in *patchDomainInput) (*domai
 	get := func() (*domainOutput, error) { return s.getDomain(ctx, &in.DomainPath) }
 	settings := func(domain *domainBody) DomainFields { return domain.DomainFields }
 	put := func(fields DomainFields, ifMatch string) (*domainOutput, error) {
-		whole := &putDomainInput{DomainPath: in.DomainPath, Input: in.Input, IfMatch: ifMatch, Body: fields}
+		whole := &putDomainInput{DomainPath: in.DomainPath, GuardInput: in.GuardInput, IfMatch: ifMatch, Body: fields}
 		return s.storeDomain(ctx, request, whole)
 	}
 	return endpoint.PatchObject(request, in.IfMatch, in.Body, get, settings, put, in.RawBody, "name")
@@ -171,7 +171,7 @@ func (s *Service) storeDomain(
 	}
 	put := &statepb.PutDomain{Domain: fields.stored(name), Expected: expected}
 	op := &statepb.Operation{Operation: &statepb.Operation_PutDomain{PutDomain: put}}
-	check := s.guard.For(in.Input)
+	check := s.guard.For(in.GuardInput)
 	if !slices.EqualFunc(put.GetDomain().GetFilters(), checker.Domains[name].GetFilters(), isSameBinding) {
 		change := risk.Change{Kind: "domain", Name: string(name), Domain: name, Make: risk.By(op)}
 		if err := check.Assess(ctx, change); err != nil {

@@ -8,18 +8,18 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/domains/domainfile"
-	"suodi/control/feature/filters/caution"
+	"suodi/control/feature/filters"
 )
 
 // Service answers the feature's requests.
 type Service struct {
 	*endpoint.Core
 
-	guard *caution.Guard
+	guard *filters.Guard
 }
 
 // New returns the feature for one node.
-func New(core *endpoint.Core, guard *caution.Guard) *Service {
+func New(core *endpoint.Core, guard *filters.Guard) *Service {
 	return &Service{Core: core, guard: guard}
 }
 

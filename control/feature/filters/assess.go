@@ -8,11 +8,12 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/filters/staging"
+	"suodi/control/state"
 	"suodi/control/state/statepb"
+	"suodi/raftstore"
 )
 
 // rehearsedPush returns a push with its module, however large: a rehearsal needs no chunks.
@@ -24,7 +25,7 @@ func rehearsedPush(stage *statepb.StageFilter, candidate *staging.Candidate) *st
 
 // assessVersion assesses the operation that puts a version in force.
 func (s *Service) assessVersion(
-	ctx context.Context, check *caution.Check, candidate *staging.Candidate, operation *statepb.Operation,
+	ctx context.Context, check *GuardCheck, candidate *staging.Candidate, operation *statepb.Operation,
 ) error {
 	var known []risk.Finding
 	halted, err := s.stage.HaltReason(ctx, candidate)
@@ -40,9 +41,21 @@ func (s *Service) assessVersion(
 	return check.Assess(ctx, risk.Change{Kind: "filter", Name: candidate.Name, Make: risk.By(operation)}, known...)
 }
 
+// assessRollback assesses a rollback, unless it only ends a canary: nothing must delay that.
+func (s *Service) assessRollback(ctx context.Context, check *GuardCheck, name string, operation *statepb.Operation) error {
+	endsCanary, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (bool, error) {
+		filter, _, err := state.GetFilter(r, name)
+		return filter.GetCanary() != nil, err
+	})
+	if err != nil || endsCanary {
+		return err
+	}
+	return check.Assess(ctx, risk.Change{Kind: "filter", Name: name, IsUrgent: true, Make: risk.By(operation)})
+}
+
 // assessList assesses the change of a list, if a filter uses it.
 func (s *Service) assessList(
-	ctx context.Context, check *caution.Check, name string, change func(context.Context, blocklist.Store) error,
+	ctx context.Context, check *GuardCheck, name string, change func(context.Context, blocklist.Store) error,
 ) error {
 	users, err := endpoint.Latest(ctx, s.Core, namedlist.Users)
 	if err != nil || len(users[name]) == 0 {

@@ -1,7 +1,4 @@
-// Package caution is what handlers do about a change that may harm many visitors: they refuse it until it is confirmed
-// if the request or the cluster is strict, and otherwise make it with a warning and an event. Package risk finds out
-// whether it may. It must not know any one kind of change.
-package caution
+package filters
 
 import (
 	"context"
@@ -23,8 +20,8 @@ const NeedsConfirmation = "urn:suodi:problem:needs-confirmation"
 // aboutVisits is the location of findings among errors and warnings.
 const aboutVisits = "visits"
 
-// Input has the parameters of every change that decides visits.
-type Input struct {
+// GuardInput has the parameters of every change that decides visits.
+type GuardInput struct {
 	Strict  bool   `query:"strict" doc:"Refuse the change with 409, unless it is confirmed, if it would refuse or divert more than a fifth of people or break a filter for them: now, once a limit is reached, or later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises an event."`
 	Confirm string `query:"confirm" maxLength:"253" doc:"The name of what is changed, or chain for the chain: make the change even though it would refuse or divert many people."`
 }
@@ -34,26 +31,27 @@ type Warned struct {
 	Warnings []*huma.ErrorDetail `json:"warnings,omitempty" readOnly:"true" doc:"After a change that was not confirmed: how it would refuse or divert many people."`
 }
 
-// Guard checks changes.
+// Guard is what handlers do about a change that may harm many visitors: they refuse it until it is confirmed if the
+// request or the cluster is strict, and otherwise make it with a warning and an event.
 type Guard struct {
 	Core     *endpoint.Core
 	Assessor *risk.Assessor
 }
 
-// Check is the guard's part in one request.
-type Check struct {
+// GuardCheck is the guard's part in one request.
+type GuardCheck struct {
 	guard    *Guard
-	input    Input
+	input    GuardInput
 	change   risk.Change
 	findings []risk.Finding
 }
 
 // For begins the check of a request.
-func (g *Guard) For(input Input) *Check { return &Check{guard: g, input: input} }
+func (g *Guard) For(input GuardInput) *GuardCheck { return &GuardCheck{guard: g, input: input} }
 
 // Assess returns a problem if a change must be confirmed first. Known are findings that the caller has made itself;
 // a change without Make has no others.
-func (c *Check) Assess(ctx context.Context, change risk.Change, known ...risk.Finding) error {
+func (c *GuardCheck) Assess(ctx context.Context, change risk.Change, known ...risk.Finding) error {
 	c.change, c.findings = change, nil
 	if c.input.Confirm == change.Name {
 		return nil
@@ -76,7 +74,7 @@ func (c *Check) Assess(ctx context.Context, change risk.Change, known ...risk.Fi
 	return c.unconfirmed()
 }
 
-func (c *Check) unconfirmed() error {
+func (c *GuardCheck) unconfirmed() error {
 	name := c.change.Name
 	confirm := &huma.ErrorDetail{Location: "query.confirm", Message: "must be " + name, Value: endpoint.Finding{Found: name}}
 	problem := endpoint.Problem(http.StatusConflict,
@@ -85,9 +83,9 @@ func (c *Check) unconfirmed() error {
 	return problem
 }
 
-func (c *Check) text() string { return risk.Join(c.findings) }
+func (c *GuardCheck) text() string { return risk.Join(c.findings) }
 
-func (c *Check) details() (all []*huma.ErrorDetail) {
+func (c *GuardCheck) details() (all []*huma.ErrorDetail) {
 	for _, finding := range c.findings {
 		all = append(all, &huma.ErrorDetail{Location: aboutVisits, Message: string(finding)})
 	}
@@ -95,7 +93,7 @@ func (c *Check) details() (all []*huma.ErrorDetail) {
 }
 
 // Finish returns the warnings about a change that has been made, and raises its event.
-func (c *Check) Finish(ctx context.Context) Warned {
+func (c *GuardCheck) Finish(ctx context.Context) Warned {
 	if len(c.findings) == 0 {
 		return Warned{}
 	}

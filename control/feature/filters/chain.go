@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
@@ -29,14 +28,14 @@ type ChainFields struct {
 type chainBody struct {
 	ChainFields
 	Revision link.Revision `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
-	caution.Warned
+	Warned
 }
 
 type chainOutput = endpoint.Output[chainBody]
 
 type putChainInput struct {
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the chain's current ETag."`
 	Body    ChainFields
 	RawBody []byte
@@ -86,7 +85,7 @@ func (s *Service) putChain(ctx context.Context, in *putChainInput) (*chainOutput
 		return nil, err
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/chain", in.IfMatch, string(in.RawBody))
-	check := s.Guard.For(in.Input)
+	check := s.Guard.For(in.GuardInput)
 	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
 		put, err := endpoint.Latest(ctx, s.Core, in.Body.change)
 		if err != nil {

@@ -12,7 +12,6 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/transfer"
@@ -30,13 +29,13 @@ type savedList struct {
 	ListBody
 	Skipped int      `json:"skipped" doc:"Number of lines that were skipped because they are not valid entries."`
 	Bad     []string `json:"bad" doc:"The first invalid lines, and what is wrong with them."`
-	caution.Warned
+	Warned
 }
 
 type putListInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the list's current ETag."`
 	Kind    string `query:"kind" enum:"hosts,networks,words,slugs,parts" doc:"Kind of the entries; default: the list's current kind or, for a new list, the kind that fits most lines."`
 	URL     string `query:"url" maxLength:"2048" doc:"Address to fetch the list from regularly, which can be on the nodes' own network. The body can then be empty."`
@@ -47,7 +46,7 @@ type putListInput struct {
 type patchListInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the list's current ETag."`
 	Body    struct {
 		Add    []string `json:"add,omitempty" maxItems:"10000" doc:"Entries to add."`
@@ -59,7 +58,7 @@ type patchListInput struct {
 type undoListInput struct {
 	endpoint.NamePath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	From int `query:"from" minimum:"1" doc:"Number of the oldest change to undo, together with all later changes; default: the last change. Undoing twice restores the current entries."`
 }
 
@@ -155,7 +154,7 @@ func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Outp
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"PUT /v1/lists", in.Name, in.IfMatch, in.Kind, in.URL, fmt.Sprint(in.Minutes), string(in.RawBody))
-	check := s.Guard.For(in.Input)
+	check := s.Guard.For(in.GuardInput)
 	put := &statepb.PutBlocklist{List: settings, Expected: expected}
 	var revision link.Revision
 	if in.URL != "" && len(in.RawBody) == 0 { // It keeps its entries until it is fetched.
@@ -231,7 +230,7 @@ func (s *Service) editList(ctx context.Context, in *patchListInput) (*endpoint.O
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"PATCH /v1/lists", in.Name, in.IfMatch, string(in.RawBody))
-	check := s.Guard.For(in.Input)
+	check := s.Guard.For(in.GuardInput)
 	outcome, err := s.ProposeUpdate(ctx, request, expected, func() ([]*statepb.Operation, error) {
 		edit, err := s.listEdit(ctx, in.Name, added, removed)
 		if err != nil {
@@ -315,7 +314,7 @@ func (s *Service) undoList(ctx context.Context, in *undoListInput) (*endpoint.Ou
 	if err != nil {
 		return nil, err
 	}
-	check := s.Guard.For(in.Input)
+	check := s.Guard.For(in.GuardInput)
 	if err := s.assessList(ctx, check, in.Name, risk.Sending(operations)); err != nil {
 		return nil, err
 	}

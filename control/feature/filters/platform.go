@@ -10,7 +10,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
@@ -55,7 +54,7 @@ type platformBody struct {
 	Number int    `json:"number" doc:"Its number in filters, which never changes."`
 	PlatformFields
 	Revision link.Revision `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
-	caution.Warned
+	Warned
 }
 
 func showPlatform(p state.Platform) platformBody {
@@ -136,7 +135,7 @@ func (s *Service) getPlatform(ctx context.Context, in *PlatformPath) (*platformO
 type putPlatformInput struct {
 	PlatformPath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the platform's current ETag."`
 	Body    PlatformFields
 	RawBody []byte
@@ -145,7 +144,7 @@ type putPlatformInput struct {
 type patchPlatformInput struct {
 	PlatformPath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the platform's current ETag."`
 	Body    endpoint.Patch[PlatformFields]
 	RawBody []byte
@@ -154,7 +153,7 @@ type patchPlatformInput struct {
 func (s *Service) putPlatform(ctx context.Context, in *putPlatformInput) (*platformOutput, error) {
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"PUT /v1/platforms", in.ID, in.IfMatch, string(in.RawBody))
-	return s.replacePlatform(ctx, request, s.Guard.For(in.Input), in.Body.entry(in.ID), in.IfMatch)
+	return s.replacePlatform(ctx, request, s.Guard.For(in.GuardInput), in.Body.entry(in.ID), in.IfMatch)
 }
 
 func (s *Service) patchPlatform(ctx context.Context, in *patchPlatformInput) (*platformOutput, error) {
@@ -163,7 +162,7 @@ func (s *Service) patchPlatform(ctx context.Context, in *patchPlatformInput) (*p
 	get := func() (*platformOutput, error) { return s.getPlatform(ctx, &in.PlatformPath) }
 	fieldsOf := func(platform *platformBody) PlatformFields { return platform.PlatformFields }
 	put := func(fields PlatformFields, ifMatch string) (*platformOutput, error) {
-		return s.replacePlatform(ctx, request, s.Guard.For(in.Input), fields.entry(in.ID), ifMatch)
+		return s.replacePlatform(ctx, request, s.Guard.For(in.GuardInput), fields.entry(in.ID), ifMatch)
 	}
 	return endpoint.PatchObject(request, in.IfMatch, in.Body, get, fieldsOf, put, in.RawBody, "id", "number")
 }
@@ -186,7 +185,7 @@ func (f PlatformFields) entry(id string) visit.Entry {
 }
 
 func (s *Service) replacePlatform(
-	ctx context.Context, request *endpoint.Request, check *caution.Check, entry visit.Entry, ifMatch string,
+	ctx context.Context, request *endpoint.Request, check *GuardCheck, entry visit.Entry, ifMatch string,
 ) (*platformOutput, error) {
 	expected, err := endpoint.IfMatch(ifMatch)
 	if err != nil {
@@ -215,7 +214,7 @@ func (s *Service) replacePlatform(
 
 // proposePlatform checks an entry against the catalog and proposes it, again if the catalog has changed in between.
 func (s *Service) proposePlatform(
-	ctx context.Context, request *endpoint.Request, check *caution.Check, entry visit.Entry, expected *feedpb.Revision,
+	ctx context.Context, request *endpoint.Request, check *GuardCheck, entry visit.Entry, expected *feedpb.Revision,
 ) (*statepb.Outcome, error) {
 	build := func() ([]*statepb.Operation, error) {
 		platforms, err := endpoint.Latest(ctx, s.Core, state.Platforms)

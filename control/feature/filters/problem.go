@@ -7,7 +7,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/staging"
 )
 
@@ -32,7 +31,7 @@ func problemOf(err error) *huma.ErrorModel {
 	}
 	problem := endpoint.Problem(http.StatusConflict,
 		risk.Reason+". Nothing was changed; to go ahead, confirm with the filter's name", field)
-	problem.Type = caution.NeedsConfirmation
+	problem.Type = NeedsConfirmation
 	return problem
 }
 

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
@@ -90,7 +89,7 @@ func showTrial(t *statepb.Trial) *CanaryFields {
 type promoteInput struct {
 	FilterPath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the filter's current ETag."`
 	Body    *promoteFields
 }
@@ -98,6 +97,7 @@ type promoteInput struct {
 type rollbackInput struct {
 	FilterPath
 	endpoint.WriteInput
+	GuardInput
 	IfMatch string `header:"If-Match" doc:"Fail with 412 unless this is the filter's current ETag."`
 }
 
@@ -125,7 +125,7 @@ func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterO
 	if err := s.checkStored(ctx, candidate, canary, in.Confirm); err != nil {
 		return nil, err
 	}
-	check := s.Guard.For(in.Input)
+	check := s.Guard.For(in.GuardInput)
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"POST /v1/filters", in.Name, "promote", in.IfMatch, string(sent))
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
@@ -186,15 +186,21 @@ func (s *Service) rollbackFilter(ctx context.Context, in *rollbackInput) (*filte
 		return nil, err
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "POST /v1/filters", in.Name, "rollback", in.IfMatch)
+	check := s.Guard.For(in.GuardInput)
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
 		rollback := &statepb.RollbackFilter{Name: in.Name, Expected: expected}
-		return &statepb.Operation{Operation: &statepb.Operation_RollbackFilter{RollbackFilter: rollback}}, nil
+		operation := &statepb.Operation{Operation: &statepb.Operation_RollbackFilter{RollbackFilter: rollback}}
+		return operation, s.assessRollback(ctx, check, in.Name, operation)
 	})
+	if err != nil {
+		return nil, err
+	}
+	body.Warnings = check.Finish(ctx).Warnings
 	if body.Halted != nil { // It would be absent if a version had been rolled back.
 		body.Note = endpoint.ToReader(ctx,
 			"the canary had already ended, so the active version stays; roll back again to leave that too")
 	}
-	return endpoint.Answer(result, body), err
+	return endpoint.Answer(result, body), nil
 }
 
 // expectedRevision returns the revision in the If-Match of a request about a filter whose name may be any text.

@@ -10,7 +10,6 @@ import (
 	"strconv"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
@@ -27,7 +26,7 @@ const maxInline = 384 << 10
 type pushFilterInput struct {
 	FilterPath
 	endpoint.WriteInput
-	caution.Input
+	GuardInput
 	ContentType string  `header:"Content-Type"`
 	IfMatch     string  `header:"If-Match" doc:"Fail with 412 unless this is the filter's current ETag."`
 	Promote     string  `query:"promote" enum:"all,canary" doc:"all: also activate it everywhere; canary: also run it on a share of visits."`
@@ -103,7 +102,7 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
 		fmt.Sprint(in.percent()), in.Chain, in.IfMatch, string(in.RawBody))
-	check := s.Guard.For(in.Input)
+	check := s.Guard.For(in.GuardInput)
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
 		stage, err := s.stageOperation(ctx, in, candidate, expected)
 		if err == nil && stage.GetPromote() {

@@ -2,7 +2,6 @@ package filters
 
 import (
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/caution"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
@@ -13,7 +12,7 @@ type Service struct {
 	*endpoint.Core
 
 	// Guard checks the changes that decide visits, also those of other features.
-	Guard *caution.Guard
+	Guard *Guard
 
 	stage *staging.Stage
 }
@@ -25,7 +24,7 @@ func New(core *endpoint.Core, runner rollout.Runner) *Service {
 	}
 	stage := &staging.Stage{Backend: core.Backend, Runner: runner}
 	assessor := &risk.Assessor{Stage: stage, Catalog: core.Catalog, Now: core.Now}
-	return &Service{Core: core, Guard: &caution.Guard{Core: core, Assessor: assessor}, stage: stage}
+	return &Service{Core: core, Guard: &Guard{Core: core, Assessor: assessor}, stage: stage}
 }
 
 // Register adds the feature's operations to the API.

@@ -51,6 +51,7 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
+	case change.IsUrgent:
 	case errors.Is(err, context.DeadlineExceeded):
 		found = []Finding{unknown(errors.New("the filters are too slow for a forecast"))}
 	case err != nil:

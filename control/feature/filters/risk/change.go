@@ -20,6 +20,8 @@ type Change struct {
 	Kind, Name string
 	// Domain is the only one whose visits it decides; empty: any.
 	Domain link.Domain
+	// IsUrgent says that it may be a repair, so that what cannot be forecast is not held against it.
+	IsUrgent bool
 	// Make makes it, in a store that only rehearses.
 	Make func(ctx context.Context, store blocklist.Store) error
 }

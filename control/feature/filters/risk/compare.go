@@ -38,6 +38,9 @@ func (c *comparison) findings(ctx context.Context) (found []Finding, err error) 
 	if present.isHeavy() {
 		return []Finding{present.finding("")}, nil
 	}
+	if present.tipsBalance() {
+		return []Finding{present.finding(present.inAll())}, nil
+	}
 	if found, err = c.withLimitsReached(ctx); err != nil {
 		return nil, err
 	}
@@ -98,8 +101,14 @@ func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time, m
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		was, is := &earlier.visits[i], &later.visits[i]
-		total.add(harmOf(edges.before.decide(was), edges.after.decide(is), c.before.isInBrowser(&was.Visit)))
+		before, after := edges.before.decide(&earlier.visits[i]), edges.after.decide(&later.visits[i])
+		total.add(harmOf(before, after, c.before.isInBrowser(&earlier.visits[i].Visit)))
+		if before.action == abi.Deny {
+			total.refusedBefore++
+		}
+		if after.action == abi.Deny {
+			total.refusedAfter++
+		}
 	}
 	return total, nil
 }

@@ -44,6 +44,8 @@ type toll struct {
 	isMadeUp bool
 	harms    map[harm]int
 	causes   map[cause]int
+	// refusedBefore and refusedAfter count by whichever filter.
+	refusedBefore, refusedAfter int
 }
 
 func newToll(crowd crowd) *toll {
@@ -71,6 +73,16 @@ func (t *toll) isHeavy() bool {
 		return 2*t.harmed() > t.visits
 	}
 	return 5*t.harmed() > t.visits
+}
+
+// tipsBalance reports whether the change, however small, is the one after which most people are refused.
+func (t *toll) tipsBalance() bool {
+	return 2*t.refusedBefore <= t.visits && 2*t.refusedAfter > t.visits
+}
+
+// inAll words the balance.
+func (t *toll) inAll() string {
+	return fmt.Sprintf("together with the other rules, %d would be refused", t.refusedAfter)
 }
 
 // finding words the toll. The occasion is a clause, or empty for now.

@@ -1,6 +1,7 @@
 package risk
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,7 +17,8 @@ const (
 )
 
 // moments returns later times at which rules may decide differently, in order: each minute of the next hour, each
-// half hour of eight days, each day of a year, ten years on, and the times that stand in some texts.
+// half hour of eight days, each day of a year, ten years on, and the times that stand in some texts. If those speak of
+// minutes, it adds each minute of a day and every fifth of a week.
 func moments(now time.Time, texts [][]byte) []time.Time {
 	all := slices.Concat(
 		every(time.Minute, now.Truncate(time.Minute), time.Hour),
@@ -24,6 +26,9 @@ func moments(now time.Time, texts [][]byte) []time.Time {
 		every(day, now.Truncate(day).Add(12*time.Hour), 366*day),
 		[]time.Time{now.Truncate(day).AddDate(10, 0, 0)},
 	)
+	if slices.ContainsFunc(texts, func(text []byte) bool { return bytes.Contains(text, []byte("minute")) }) {
+		all = slices.Concat(all, every(time.Minute, now.Truncate(time.Minute), day), every(5*time.Minute, now.Truncate(step), 7*day))
+	}
 	for _, named := range datesIn(texts, now) {
 		all = append(all, named, named.Add(time.Second))
 		if named.Equal(named.Truncate(day)) { // A day begins up to 14 hours earlier, and the next may be meant.

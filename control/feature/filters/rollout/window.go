@@ -16,6 +16,8 @@ type Canary struct {
 	Version    uint32        // of the canary
 	Edges      []string      // edges that run it on all visits; empty: all edges run it on a share
 	Thresholds Thresholds
+	// IsFirstRun says that the version has never run before, so that all its visits belong to this trial.
+	IsFirstRun bool
 }
 
 // Reading is one edge's report on one filter at some time.
@@ -50,14 +52,18 @@ type process struct {
 	last map[uint32]Tally // last reading of every version
 }
 
-// process returns the process of a reading, whose tallies are its baseline if it is new.
-func (w *watched) process(r Reading) process {
+// process returns the process of a reading, whose tallies are its baseline if it is new. A canary's first run has
+// none: a burst of visits may come before the first reading.
+func (w *watched) process(r Reading, canary *Canary) process {
 	p := process{boot: r.Boot}
 	if at := slices.IndexFunc(w.processes, func(p process) bool { return p.boot == r.Boot }); at >= 0 {
 		p = w.processes[at]
 		w.processes = slices.Delete(w.processes, at, at+1)
 	} else {
 		p.last = maps.Clone(r.Tallies)
+		if canary.IsFirstRun {
+			delete(p.last, canary.Version)
+		}
 	}
 	w.processes = slices.Insert(w.processes, 0, p)
 	w.processes = slices.Delete(w.processes, min(len(w.processes), maxProcesses), len(w.processes))
@@ -81,7 +87,7 @@ func (w *Window) Read(r Reading) {
 		edge = &watched{sum: map[uint32]Tally{}}
 		w.edges[r.Edge] = edge
 	}
-	last := edge.process(r).last
+	last := edge.process(r, &w.canary).last
 	for _, version := range []uint32{w.canary.InForce, w.canary.Version} {
 		if now, ok := r.Tallies[version]; ok {
 			edge.sum[version] = edge.sum[version].Add(now.since(last[version]))

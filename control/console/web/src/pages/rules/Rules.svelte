@@ -160,14 +160,17 @@
 			<aside>
 				{#if rules.surprise}
 					{@const promotes = rules.surprise.way === 'promote'}
+					{@const goesBack = rules.surprise.way === 'back'}
 					{@const waitingVersion = filter?.canary?.version || filter?.staged || draftVersion}
 					<Guard
 						name={rules.effectiveName}
 						surprise={rules.surprise}
 						current={filter?.current ?? 0}
 						busy={rules.busy}
-						version={promotes ? waitingVersion : draftVersion}
-						ontry={rules.text === undefined || filter?.canary ? undefined : () => deploy('canary')}
+						version={goesBack ? (filter?.history?.at(-1) ?? 0) : promotes ? waitingVersion : draftVersion}
+						ontry={rules.text === undefined || filter?.canary || goesBack
+							? undefined
+							: () => deploy('canary')}
 						onkeep={() => rules && (rules.surprise = undefined)}
 						onshow={promotes && rules.changed ? undefined : (line) => draft?.showLine(line)}
 						onconfirm={(typed) => rules?.surprise && deploy(rules.surprise.way, rules, filter, typed)}
@@ -178,12 +181,16 @@
 						{escapeControls(sentence(filter.halted.reason))}
 					</Note>
 				{/if}
+				{#if filter?.current && !filter.chain && !filter.bound.links && !filter.bound.domains?.length}
+					<Note>{w().runsNowhere}</Note>
+				{/if}
 				{#if filter?.note}<Note>{filter.note}</Note>{/if}
 				{#if rules.text !== undefined}
 					<TryOut
 						bind:visit
 						verdict={rules.verdict}
 						valid={rules.valid}
+						hasMistakes={rules.mistakes.length > 0}
 						forecast={rules.forecast}
 						busy={rules.busy === 'recent'}
 						onrecent={() => void rules?.check(visit, true)}

@@ -13,11 +13,12 @@
 		visit: Schemas['TriedVisit'];
 		verdict: Schemas['Trial'] | undefined;
 		valid: boolean;
+		hasMistakes: boolean;
 		forecast: Schemas['Forecast'] | undefined;
 		busy: boolean;
 		onrecent: () => void;
 	}
-	let { visit = $bindable(), verdict, valid, forecast, busy, onrecent }: Props = $props();
+	let { visit = $bindable(), verdict, valid, hasMistakes, forecast, busy, onrecent }: Props = $props();
 
 	const kept = 'rules-visit';
 	const who = [
@@ -122,7 +123,7 @@
 				</p>
 				{#each details as detail (detail)}<p class="hint clip">{escapeControls(detail)}</p>{/each}
 			{/if}
-		{:else if !valid}
+		{:else if hasMistakes}
 			<p class="soft">{w().firstRight}</p>
 		{/if}
 	</div>

@@ -234,7 +234,9 @@ export class Rules {
 		const sent = this.text;
 		let asked;
 		if (way === 'back') {
-			asked = api.POST('/v1/filters/{name}/rollback', { params: { path, header } });
+			asked = api.POST('/v1/filters/{name}/rollback', {
+				params: { path, header, query: { strict: true, ...confirmed } },
+			});
 		} else if (way === 'promote') {
 			asked = api.POST('/v1/filters/{name}/promote', {
 				params: { path, header, query: { strict: true } },

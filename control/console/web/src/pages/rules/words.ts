@@ -117,6 +117,7 @@ export const rulesWords = words({
 		otherVisitors: 'Others',
 		blamed: 'Most of them by this rule:',
 		uncertain: (v: number) => `Version ${v} may be a mistake`,
+		runsNowhere: 'These rules decide no visit: they are not in the chain, and no link or domain uses them.',
 		risky: 'This may be a mistake, so nothing was changed',
 		typeToChange: (name: string) => `To change it anyway, type ${name}`,
 		changeAnyway: 'Change it anyway',
@@ -139,7 +140,7 @@ export const rulesWords = words({
 		},
 		lists: {
 			has: (n: number, kind: string) =>
-				`${number(n)} ${{ hosts: 'hosts, including their subdomains', networks: 'networks', words: 'words', slugs: 'links', parts: 'parts, found anywhere in a text' }[kind] ?? kind}. Changes take effect within a second, without a new version of the rules.`,
+				`${{ hosts: 'Hosts, with their subdomains', networks: 'Networks', words: 'Words', slugs: 'Links', parts: 'Parts of a text' }[kind] ?? kind}: ${number(n)}. Changes take effect within a second, without a new version of the rules.`,
 			none: 'This list does not exist yet. Add an entry to create it.',
 			add: 'New entries, one per line',
 			addNow: (n: number) => (n === 1 ? 'Add 1 entry' : `Add ${number(n)} entries`),
@@ -243,6 +244,7 @@ export const rulesWords = words({
 		otherVisitors: '其他',
 		blamed: '主要是这条规则：',
 		uncertain: (v: number) => `第 ${v} 版可能有问题`,
+		runsNowhere: '这组规则不处理任何访问：它不在规则顺序里，也没有短链或域名使用它。',
 		risky: '这样改可能有问题，还没有改动',
 		typeToChange: (name: string) => `确定要改，请输入 ${name}`,
 		changeAnyway: '仍然修改',
