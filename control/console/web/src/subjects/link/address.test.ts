@@ -27,7 +27,10 @@ for (const [text, ...want] of [
 	// URL, title and slug of each row
 	[`${a} Newsletter\nMenu ${b}`, [a, 'Newsletter', ''], [b, 'Menu', '']],
 	[`${a} Spring tea sale\n${b}`, [a, 'Spring tea sale', ''], [b, '', '']],
-	[`Spring tea ${a} sale\nNode.js ${b}`, [a, 'Spring tea sale', ''], [b, 'Node.js', '']],
+	[`Spring tea ${a} sale\nNode.js ${b}`, [a, 'Spring tea', ''], [b, 'Node.js', '']],
+	[`Tea is back: ${a}.\nTry ${b}, now 19.99`, [a, 'Tea is back', ''], [b, 'Try', '']],
+	[`Tea ${a}! Only $12.50\nCandle (${b}) only $24.50 /candle`, [a, 'Tea', ''], [b, 'Candle', 'candle']],
+	[`${a}\nCandle (${b})`, [a, '', ''], [b, 'Candle', '']],
 	[`/tea ${a} Spring tea\n${b} /menu`, [a, 'Spring tea', 'tea'], [b, '', 'menu']],
 	[`Tea / coffee ${a}\n${b} Menu /shop/menu`, [a, 'Tea / coffee', ''], [b, 'Menu', 'shop/menu']],
 	[`Spring tea: ${a}\n${b} – Menu`, [a, 'Spring tea', ''], [b, 'Menu', '']],

@@ -92,24 +92,24 @@ export function many(text: string): Row[] {
 		first &&
 		others.length &&
 		looksLikeURL(first) &&
-		!others.some((line) => looksLikeURL(line) || line.split(/\s/).some(hasScheme))
+		!others.some((line) => looksLikeURL(line) || line.includes('://'))
 	) {
 		return others.map((channel) => ({ url: first, slug: '', channel }));
 	}
 	return lines.map((line) => {
-		const shared = /[，。【「]|[^\s!-~]https?:/.test(line) && !/\t|(^|\s)\/\S/.test(line) && shareText(line);
-		if (shared) {
-			return { url: shared.url, slug: '', title: shared.title, channel: '' };
-		}
 		const cells = line
 			.split(line.includes('\t') ? '\t' : /\s+/)
 			.map((c) => c.trim())
 			.filter(Boolean);
+		const ending = cells.find((cell) => /^\/[^\s/]\S*$/.test(cell)) ?? '';
+		const shared = !line.includes('\t') && shareText(cells.filter((cell) => cell !== ending).join(' '));
+		if (shared) {
+			return { url: shared.url, slug: ending.slice(1), title: shared.title, channel: '' };
+		}
 		const url = cells.find(hasScheme) ?? cells.find(looksLikeURL);
 		if (!url) {
 			return { url: line, slug: '', channel: '' };
 		}
-		const ending = cells.find((cell) => /^\/[^\s/]\S*$/.test(cell)) ?? '';
 		const title = cells.filter((cell) => cell !== url && cell !== ending).join(' ');
 		return {
 			url,
