@@ -70,7 +70,7 @@ func TestReportSaysItsScope(t *testing.T) {
 			{By: "source", Values: []string{"door", "-"}}, {By: "weekday", Values: []string{"mon"}},
 		}},
 		Now:     campaign.Sum{People: 347, Orders: 21},
-		Refunds: &campaign.Refunds{Full: 2, Values: []campaign.Value{{Currency: "EUR", Amount: 60}}},
+		Refunds: &campaign.Refunds{Full: 2, Values: []campaign.Value{{Currency: "EUR", Amount: 1422.5}}},
 		Goal:    &campaign.Goal{Of: "orders", Target: 40, Reached: 30},
 	}
 	const want = `Spring, 1 to 7 March (as of 06:10 UTC)
@@ -78,7 +78,7 @@ Only links in “Client” count.
 Filtered by poster or post: door or none or unknown; day of the week: Monday.
 Includes days before the campaign began on 3 March.
 
-347 clicks. 21 orders. Refunds of 60 EUR are deducted, and with them 2 orders refunded in full.
+347 clicks. 21 orders. Refunds of 1,423 EUR are deducted, and with them 2 orders refunded or cancelled.
 
 The whole campaign: So far, we have 30 of the 40 orders we want.`
 	if got := results.Text(false, ""); got != want {

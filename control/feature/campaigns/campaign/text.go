@@ -151,7 +151,7 @@ func (w words) refunds(r *Results) string {
 	text := w.say("已扣除退款 %s", "Refunds of %s are deducted", w.amounts(r.Refunds.Values))
 	if r.Refunds.Full > 0 {
 		orders := w.amount(ofOrders, r.Refunds.Full)
-		text += w.say("，全额退款的 %s没有计入", ", and with them %s refunded in full", orders)
+		text += w.say("，已退款或取消的 %s没有计入", ", and with them %s refunded or cancelled", orders)
 	}
 	return text + w.say("。", ".")
 }
@@ -173,7 +173,8 @@ func (w words) amounts(values []Value) string {
 }
 
 func (w words) money(v Value) string {
-	amount := w.Sprintf("%.0f", v.Amount)
+	// Halves are rounded up, as in the console. Formatting alone would round them to the even number.
+	amount := w.Sprintf("%.0f", math.Round(v.Amount))
 	if v.Amount < 1000 && v.Amount != math.Trunc(v.Amount) {
 		amount = w.Sprintf("%.2f", v.Amount)
 	}
