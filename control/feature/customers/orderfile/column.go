@@ -26,6 +26,8 @@ const (
 	CurrencyField    Field = "currency"
 	StateField       Field = "state"
 	RefundStateField Field = "refund_state"
+	DisputedField    Field = "disputed"
+	DisputeField     Field = "dispute_state"
 	CancelledField   Field = "cancelled_at"
 	DateField        Field = "at"
 	PartnerField     Field = "partner"
@@ -112,6 +114,8 @@ var meanings = []meaning{
 	{field: RefundStateField, several: true, names: anyOf(
 		`(refund|return)(status|state)|(订单|商品)?(退款|售后|退货|维权)(状态|情况)|是否退款|erstattungsstatus`,
 	)},
+	{field: DisputedField, names: anyOf(`disputed`, `(disputed?|chargeback)amount|amountdisputed|(争议|拒付)金额`)},
+	{field: DisputeField, names: anyOf(`(dispute|chargeback)(status|state)|(争议|拒付)状态`)},
 	{field: CancelledField, names: anyOf(`cancell?ed(at|date|on)|(订单)?取消时间`)},
 	{field: CustomerField, several: true, names: anyOf(
 		`customer`, phones, emails, `(customer|client|member|buyer|user)(id|no|number)|(客户|会员|买家|用户)(id|编号|号|卡号)|`+

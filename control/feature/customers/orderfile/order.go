@@ -35,6 +35,11 @@ func (r *reader) addOrder(g *group) {
 	if skip != nil {
 		skip.Line = cmp.Or(skip.Line, g.rows[0].line)
 		r.skip(*skip)
+		if skip.Reason == Unpaid {
+			click, domain := r.layout.first(g.rows, ClickField), r.layout.first(g.rows, DomainField)
+			report := sales.Report{Order: g.number, Click: click, Domain: domain}
+			r.table.Unpaid = append(r.table.Unpaid, Order{Line: skip.Line, Report: report})
+		}
 		return
 	}
 	r.table.Orders = append(r.table.Orders, order)
@@ -147,6 +152,25 @@ func (r *reader) entryOf(row *row, currency string) (entry, *Skip) {
 		r.exampleLength = len(valueText)
 		r.table.AmountExample = valueText + " is " + strconv.FormatFloat(float64(e.value)/sales.Scale, 'f', -1, 64)
 	}
+	return r.deductDispute(row, e)
+}
+
+// deductDispute adds to a row's refund what a lost dispute has cost: the disputed amount, or else all of it.
+func (r *reader) deductDispute(row *row, e entry) (entry, *Skip) {
+	state := r.layout.cell(row, DisputeField)
+	if state == "" || e.value <= 0 || r.stateOf(state, DisputeField) != StateRefunded {
+		return e, nil
+	}
+	text := r.layout.cell(row, DisputedField)
+	written, err := cutAmount(text)
+	if err != nil {
+		return entry{}, r.wrongAmount(DisputedField, text, err)
+	}
+	lost, err := r.values.read(written, e.currency)
+	if err != nil {
+		return entry{}, r.wrongAmount(DisputedField, text, err)
+	}
+	e.refunded = min(e.refunded+cmp.Or(max(lost, -lost), e.value), e.value)
 	return e, nil
 }
 

@@ -49,6 +49,8 @@ type Table struct {
 	Columns []Column
 	Orders  []Order
 	Skipped []Skip
+	// Unpaid are the skipped orders that were not paid, with only what identifies them.
+	Unpaid []Order
 	// Amounts says what the amount in a row was taken for.
 	Amounts Extent
 	// AmountExample shows by one of the amounts how they were read.

@@ -67,6 +67,11 @@ func TestTables(t *testing.T) {
 		"a time of cancelling": {
 			"order,value,Cancelled at\na,1,0000-00-00 00:00:00\nb,2," + day + "\n", "a 1, b cancelled",
 		},
+		"disputes": {
+			"order,value,refunded,Status,Disputed Amount,Dispute Status\na,70.00,,Paid,70.00,lost\nb,70.00,10.00,Paid,20.00,lost\n" +
+				"c,70.00,,Paid,70.00,won\nd,70.00,,Paid,70.00,needs_response\ne,70.00,,Paid,,lost\nf,70.00,,Paid,70.00,odd\n",
+			"a 0, b 40, c 70, d 70, e 0, 7:unknown_state",
+		},
 		"an item refunded": {
 			"订单号,日期,商品实付金额,售后状态\na," + day + ",20,退款成功\na," + day + ",5,无售后\n", "a 5 CNY",
 		},

@@ -63,6 +63,17 @@ var refundStates = []stateWords{
 	wordsOf(StateRefunded, `yes|true|full|是|ja|`+refundedWords),
 }
 
+// disputeStates are for columns with the state of a dispute. Only one that the shop has lost is money paid back.
+var disputeStates = []stateWords{
+	wordsOf(stateUnsaid, `|no(ne)?|na|(dispute)?won|(warning)?(needsresponse|underreview)|warningclosed|prevented|无`),
+	wordsOf(StateRefunded, `(dispute)?lost|chargerefunded|败诉`),
+}
+
+// statesByField has the words for each field whose cells are states.
+var statesByField = map[Field][]stateWords{
+	StateField: orderStates, RefundStateField: refundStates, DisputeField: disputeStates,
+}
+
 // stateOf returns what a text in a column for a field means.
 func (r *reader) stateOf(text string, field Field) State {
 	if chosen, is := r.options.States[text]; is {
@@ -75,13 +86,9 @@ func (r *reader) stateOf(text string, field Field) State {
 	if state, known := r.states[cell]; known {
 		return state
 	}
-	all := orderStates
-	if field == RefundStateField {
-		all = refundStates
-	}
 	r.states[cell] = stateUnknown
 	key := keyOf(text)
-	for _, one := range all {
+	for _, one := range statesByField[field] {
 		if one.words.MatchString(key) {
 			r.states[cell] = one.state
 			break
@@ -105,7 +112,7 @@ type status struct {
 // statusOf returns what all the columns of a row say together.
 func (r *reader) statusOf(row *row) status {
 	var worst status
-	for _, field := range []Field{StateField, RefundStateField} {
+	for _, field := range []Field{StateField, RefundStateField, DisputeField} {
 		for _, place := range r.layout.places[field] {
 			text := row.cells[place]
 			if text == "" {
