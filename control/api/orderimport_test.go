@@ -51,6 +51,28 @@ func TestOrderPreview(t *testing.T) {
 	listed.is(157, "imports", 0, "sums", 0, "amount")
 }
 
+func TestImportSaysWhatChanges(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	const first = "1,DAY,V1,300,,交易完成,\n2,DAY,V2,30,,交易完成,\n3,DAY,V3,5,,交易完成,\n"
+	n.table("", first).want(200).is(nil, "deducted", 0)
+	const later = "1,DAY,V1,300,250,交易完成,\n2,DAY,V2,30,,待付款,\n3,DAY,V3,5,,交易关闭,\n4,DAY,V4,9,,待付款,\n"
+	n.table("", later).want(200).is(1, "still_counted").is(255, "deducted", 0, "amount").is(0, "corrected")
+	n.sold(2, 80, 2)
+	n.table("", later).want(200).is(nil, "deducted", 0)
+	n.undoImport(3).want(200).is(0, "restored")
+	n.undoImport(2).want(200).is(2, "restored")
+}
+
+func TestTiersNameOtherCurrencies(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.table("?currency=USD", "1,DAY,V1,30,,交易完成,\n2,DAY,V2,30,,交易完成,\n").want(200)
+	n.do("GET", "/v1/customers/tiers", "").want(200).is(nil, "other_currencies", 0)
+	n.table("?currency=EUR", "3,DAY,V3,50,,交易完成,\n").want(200)
+	n.do("GET", "/v1/customers/tiers", "").want(200).is("USD", "currency").is("EUR", "other_currencies", 0)
+}
+
 // The same file twice, and next month's, which overlaps it, are undone one after the other.
 func TestUndoOrderImports(t *testing.T) {
 	t.Parallel()
@@ -71,7 +93,7 @@ func TestUndoOrderImports(t *testing.T) {
 
 	n.do("POST", "/v1/conversions", `{"order":"2","value":20,"currency":"CNY"}`).want(200)
 	n.do("POST", "/v1/customers/forget", `{"customers":["V1"]}`).want(204)
-	n.undoImport(2).want(200).is(2, "restored").is(1, "kept")
+	n.undoImport(2).want(200).is(0, "restored").is(1, "kept")
 	n.sold(4, 1123, 3)
 	n.undoImport(1).want(200).is(2, "removed").is(1, "kept")
 	n.sold(2, 1020, 2)

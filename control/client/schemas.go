@@ -1840,6 +1840,12 @@ type ImportConversionsResult struct {
 	Anonymous int `json:"anonymous"`
 	// All columns of the table, with what they were read as.
 	Columns []OrderColumn `json:"columns"`
+	// Number of orders that a browser had reported with another amount, which the table's
+	// replaces.
+	Corrected int `json:"corrected"`
+	// What the table's refunds and cancellations newly take from orders that had been
+	// reported before, by currency.
+	Deducted []Value `json:"deducted"`
 	// How many had been reported with another amount or a larger refund, which stays.
 	Differing int `json:"differing"`
 	// Whether nothing was stored.
@@ -1870,6 +1876,9 @@ type ImportConversionsResult struct {
 	Rows string `json:"rows"`
 	// Why they are left out.
 	Skipped []SkippedOrders `json:"skipped"`
+	// Number of orders that are left out as unpaid, but had been reported before and go on
+	// counting.
+	StillCounted int `json:"still_counted"`
 	// Their value after refunds, by currency.
 	Sums []Value `json:"sums"`
 	// Number of orders that counted until now, and that the table cancels or refunds in
@@ -3251,7 +3260,8 @@ type Omission struct {
 
 type OrderColumn struct {
 	// Absent: the column is not read. One of order, customer, value, refunded, currency,
-	// state, refund_state, cancelled_at, at, partner, item, click, name, domain.
+	// state, refund_state, disputed, dispute_state, cancelled_at, at, partner, item, click,
+	// name, domain.
 	Field string `json:"field,omitempty"`
 	Name  string `json:"name"`
 }
@@ -4644,6 +4654,9 @@ type Tiers struct {
 	// Number of customers who will count as lost within a week unless they come back.
 	Leaving int         `json:"leaving"`
 	Limits  *TierLimits `json:"limits"`
+	// Currencies of the customers' orders whose value is not counted; an empty one stands
+	// for orders without a currency.
+	OtherCurrencies []string `json:"other_currencies,omitempty"`
 	// Number of customers who have moved to a better tier this month.
 	Risen int `json:"risen"`
 	// Best tier first.

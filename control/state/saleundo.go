@@ -142,8 +142,17 @@ func (r *reversal) revertSale(id []byte, before *statepb.SaleBefore) error {
 		r.batch.Delete(key(prefixSale, []byte{salePlace}, id))
 		return nil
 	}
-	r.record.Restored++
+	if wasChanged(before.GetSale(), stored.Sale) {
+		r.record.Restored++
+	}
 	return r.storeSale(before.GetSale(), r.sums)
+}
+
+// wasChanged reports whether an import did more to a sale than to mark it.
+func wasChanged(before, after *feedpb.Sale) bool {
+	unmarked := proto.CloneOf(after)
+	unmarked.ImportId = before.GetImportId()
+	return !proto.Equal(before, unmarked)
 }
 
 // storedCommission returns a sale's commission; nil: it has none.

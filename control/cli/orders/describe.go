@@ -118,6 +118,11 @@ func remarks(r *client.ImportConversionsResult) (lines []string) {
 	remark(r.Orders-r.New, "order", "reported before, and counted once")
 	remark(r.Differing, "order", "stored with another amount, which stays unless its import is undone")
 	remark(r.TakenBack, "stored order", "now cancelled or refunded")
+	remark(r.Corrected, "order", "reported by a browser with another amount, which the table's replaces")
+	remark(r.StillCounted, "order", "not paid, but reported before and still counted (to deduct: --state STATE=cancelled)")
+	if len(r.Deducted) > 0 {
+		lines = append(lines, "Newly deducted from stored orders: "+sumsOf(r.Deducted)+".")
+	}
 	remark(r.Undated, "order", "no date, so that of the import is used (--day)")
 	remark(r.Anonymous, "order", "counted without a customer, whose number is hidden or no id")
 	remark(r.WithPartner, "order", "credited to a partner")

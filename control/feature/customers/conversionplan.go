@@ -28,7 +28,7 @@ type conversionProblem struct {
 
 type orderColumn struct {
 	Name  string `json:"name"`
-	Field string `json:"field,omitempty" enum:"order,customer,value,refunded,currency,state,refund_state,cancelled_at,at,partner,item,click,name,domain" doc:"Absent: the column is not read."`
+	Field string `json:"field,omitempty" enum:"order,customer,value,refunded,currency,state,refund_state,disputed,dispute_state,cancelled_at,at,partner,item,click,name,domain" doc:"Absent: the column is not read."`
 }
 
 type skippedOrders struct {
@@ -62,6 +62,10 @@ type importConversionsOutput struct {
 		Anonymous   int `json:"anonymous" doc:"How many orders count without their customer, whose cell is not an id."`
 		WithPartner int `json:"with_partner" doc:"How many orders the table credits to a partner."`
 
+		Deducted     []campaign.Value `json:"deducted" doc:"What the table's refunds and cancellations newly take from orders that had been reported before, by currency."`
+		Corrected    int              `json:"corrected" doc:"Number of orders that a browser had reported with another amount, which the table's replaces."`
+		StillCounted int              `json:"still_counted" doc:"Number of orders that are left out as unpaid, but had been reported before and go on counting."`
+
 		Columns         []orderColumn `json:"columns" doc:"All columns of the table, with what they were read as."`
 		UnknownStates   []unknownText `json:"unknown_states" doc:"The 50 most frequent states whose orders are left out until the parameter state says what they mean."`
 		UnknownPartners []unknownText `json:"unknown_partners" doc:"The 50 most frequent names that belong to no active partner, or to several. Their orders count without a commission."`
@@ -84,6 +88,7 @@ func showPlan(ctx context.Context, table *orderfile.Table, plan *orders.Plan) *i
 	body.Orders, body.Sums = plan.Orders, campaign.ValuesOf(plan.Sums)
 	body.FirstDay, body.LastDay = plan.FirstDay, plan.LastDay
 	body.New, body.Differing, body.TakenBack = plan.Orders-plan.Known, plan.Differing, plan.TakenBack
+	body.Deducted, body.Corrected, body.StillCounted = campaign.ValuesOf(plan.Deducted), plan.Corrected, plan.StillCounted
 	body.Undated, body.Anonymous, body.WithPartner = plan.Undated, plan.Anonymous, plan.WithPartner
 	body.UnknownPartners = mostFrequent(plan.UnknownPartners)
 	body.Accepted, body.Known = plan.ValidRows, plan.KnownRows

@@ -37,6 +37,7 @@ type tiersBody struct {
 	Domains   []string   `json:"domains" doc:"Domains that have customers."`
 	AsOf      time.Time  `json:"as_of"`
 	Currency  string     `json:"currency" doc:"Currency of most orders. Orders in other currencies are counted, but their value is not."`
+	Others    []string   `json:"other_currencies,omitempty" doc:"Currencies of the customers' orders whose value is not counted; an empty one stands for orders without a currency."`
 	Customers int        `json:"customers"`
 	Known     uint64     `json:"known_visits" doc:"Visits by customers in the last 60 days, counting each customer once a day."`
 	Visits    uint64     `json:"visits" doc:"Visits by everybody in the last 60 days, counted in the same way. Anonymous visitors never belong to a tier."`
@@ -102,6 +103,7 @@ func (s *Service) getTiers(ctx context.Context, in *CustomerDomain) (*struct{ Bo
 		Domains:  []string{},
 		AsOf:     all.At.UTC(),
 		Currency: place.Currency,
+		Others:   slices.Sorted(slices.Values(place.Others)),
 		Known:    uint64(place.Known),
 		Visits:   max(visits, uint64(place.Known)),
 		Risen:    place.Risen,

@@ -105,7 +105,8 @@ func (p *Person) Leaving() bool { return p.DaysLeft > 0 && p.DaysLeft <= soon }
 // Place is a domain with its customers.
 type Place struct {
 	Domain         string
-	Currency       string // of most orders
+	Currency       string   // of most orders
+	Others         []string // the currencies of customers' orders whose value is left out
 	Limits         *statepb.Tiers
 	Known          int // on how many days customers came within Seen days, added up
 	Risen, Leaving int
@@ -249,15 +250,25 @@ func (a *Audience) addSale(sale *feedpb.Sale) error {
 			s.Orders++
 			s.Last = max(s.Last, at)
 			s.ordered = max(s.ordered, at)
-			if buyer.Place.Currency = cmp.Or(buyer.Place.Currency, sale.GetCurrency()); buyer.Place.Currency == sale.GetCurrency() {
-				s.Value += value
-			}
+			s.Value += buyer.Place.counted(value, sale.GetCurrency())
 		}
 	}
 	if clicked, err := clicks.OriginTime(sale.GetClick()); err == nil && host == nil && buyer != nil {
 		buyer.seen |= 1 << max(0, int64(a.today)-clicked/day)
 	}
 	return nil
+}
+
+// counted returns how much of a value counts on a domain: nothing if it is in another currency, which is noted.
+func (p *Place) counted(value int64, currency string) int64 {
+	p.Currency = cmp.Or(p.Currency, currency)
+	if p.Currency == currency {
+		return value
+	}
+	if value > 0 && !slices.Contains(p.Others, currency) {
+		p.Others = append(p.Others, currency)
+	}
+	return 0
 }
 
 // judge sets the tiers of a domain's customers on a day.

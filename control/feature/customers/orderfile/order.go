@@ -38,7 +38,7 @@ func (r *reader) addOrder(g *group) {
 		if skip.Reason == Unpaid {
 			click, domain := r.layout.first(g.rows, ClickField), r.layout.first(g.rows, DomainField)
 			report := sales.Report{Order: g.number, Click: click, Domain: domain}
-			r.table.Unpaid = append(r.table.Unpaid, Order{Line: skip.Line, Report: report})
+			r.table.Unpaid = append(r.table.Unpaid, Order{Line: skip.Line, Report: report, Written: r.layout.first(g.rows, OrderField)})
 		}
 		return
 	}

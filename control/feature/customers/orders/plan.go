@@ -39,6 +39,12 @@ type Plan struct {
 	Undated, Anonymous, WithPartner int
 	// TakenBack is how many stored orders no longer count afterwards.
 	TakenBack int
+	// Deducted is what the table's refunds and cancellations newly take from stored orders, like Sums.
+	Deducted map[string]int64
+	// Corrected is how many orders get another amount than a browser had reported.
+	Corrected int
+	// StillCounted is how many stored orders go on counting, although the table calls them unpaid.
+	StillCounted int
 	// UnknownPartners has how many orders name somebody who is not an active partner, by that name.
 	UnknownPartners map[string]int
 
@@ -61,32 +67,51 @@ func (c *Checker) Zone(name string) *time.Location {
 func (c *Checker) Plan(ctx context.Context, table *orderfile.Table, domain string, now time.Time) (*Plan, error) {
 	plan := &Plan{
 		Skipped: slices.Clone(table.Skipped), Sums: map[string]int64{}, UnknownPartners: map[string]int{},
-		domains: map[string]bool{},
+		Deducted: map[string]int64{}, domains: map[string]bool{},
 	}
 	partners, err := c.partnersByName(ctx)
 	if err != nil {
 		return nil, err
 	}
+	err = c.eachStored(ctx, c.checkAll(ctx, plan, table.Orders, domain, now), func(one checkedOrder, stored state.StoredSale) {
+		plan.add(one, stored, partners)
+	})
+	if err != nil {
+		return nil, err
+	}
+	// Unpaid orders are left out already, so what else is wrong with them is not noted.
+	err = c.eachStored(ctx, c.checkAll(ctx, &Plan{}, table.Unpaid, domain, now), func(_ checkedOrder, stored state.StoredSale) {
+		if stored.Sale != nil && !isRefunded(stored.Sale) {
+			plan.StillCounted++
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(plan.Skipped, func(a, b orderfile.Skip) int { return cmp.Compare(a.Line, b.Line) })
+	return plan, ctx.Err()
+}
+
+// eachStored calls yield for each order, with what is stored of it.
+func (c *Checker) eachStored(ctx context.Context, all []checkedOrder, yield func(checkedOrder, state.StoredSale)) error {
 	// A long read would keep old versions of the state from being freed.
 	const perRead = 5000
-	for part := range slices.Chunk(table.Orders, perRead) {
-		checked := c.checkAll(ctx, plan, part, domain, now)
+	for part := range slices.Chunk(all, perRead) {
 		err := c.state.ReadLocal(ctx, func(r raftstore.Reader) error {
-			for _, one := range checked {
+			for _, one := range part {
 				stored, err := c.find(r, &one)
 				if err != nil {
 					return err
 				}
-				plan.add(one, stored, partners)
+				yield(one, stored)
 			}
 			return ctx.Err()
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
-	slices.SortStableFunc(plan.Skipped, func(a, b orderfile.Skip) int { return cmp.Compare(a.Line, b.Line) })
-	return plan, nil
+	return nil
 }
 
 // checkedOrder is an order of a table with its sale.
@@ -113,7 +138,7 @@ func (c *Checker) find(r raftstore.Reader, order *checkedOrder) (state.StoredSal
 func (c *Checker) checkAll(
 	ctx context.Context, plan *Plan, all []orderfile.Order, domain string, now time.Time,
 ) (checked []checkedOrder) {
-	for i := range all {
+	for i := 0; i < len(all) && ctx.Err() == nil; i++ {
 		report := all[i].Report
 		if report.Domain == "" && report.Click == "" {
 			report.Domain = domain
@@ -165,6 +190,7 @@ func (p *Plan) add(order checkedOrder, stored state.StoredSale, partners partner
 		p.count(order, old)
 		p.namePartner(order, old, partners)
 	}
+	p.noteChanges(sale, old)
 	p.Sales = append(p.Sales, sale)
 	p.domains[sale.GetDomain()] = true
 	p.ValidRows += order.Rows
@@ -172,6 +198,26 @@ func (p *Plan) add(order checkedOrder, stored state.StoredSale, partners partner
 		p.KnownRows += order.Rows
 	} else {
 		p.KnownRows += order.Rows - 1
+	}
+}
+
+// noteChanges adds to the figures what a sale does to the money of the stored one, which may be nil.
+func (p *Plan) noteChanges(sale, old *feedpb.Sale) {
+	if old == nil || isRefunded(old) {
+		return
+	}
+	value, currency, refunded := old.GetValue(), old.GetCurrency(), sale.GetRefunded()
+	switch {
+	case sale.GetCancels():
+		refunded = value
+	case !old.GetConfirmed() && sale.GetValue() > 0: // The shop's amount replaces a browser's.
+		value, currency = sale.GetValue(), sale.GetCurrency()
+	}
+	if value != old.GetValue() || currency != old.GetCurrency() {
+		p.Corrected++
+	}
+	if more := min(refunded, value) - old.GetRefunded(); more > 0 {
+		p.Deducted[currency] = state.AddValue(p.Deducted[currency], more)
 	}
 }
 
