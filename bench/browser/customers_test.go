@@ -129,7 +129,7 @@ func customers(t *testing.T, s *system, p *page) {
 	p.press("撤回")
 	p.holds("order-imports-" + p.name)
 	p.press("撤回这次导入")
-	p.sees("已撤回：删除 0 单，恢复 2 单")
+	p.sees("已撤回：这次导入没有改动任何订单")
 	p.press("关闭")
 	p.sees("28 位客户")
 	p.holds("customers-" + p.name)

@@ -48,6 +48,8 @@
 	let recipients: Recipients = $state.raw({});
 	let droppedFile: File | undefined = $state.raw();
 
+	const otherCurrencies = $derived(tiers?.other_currencies ?? []);
+
 	$effect(() => void read());
 
 	async function firstCustomers(query: Query): Promise<Customer[]> {
@@ -90,7 +92,7 @@
 			last,
 			(likes ?? []).join(' '),
 		]);
-		download(csv([w().headers, ...rows]), `${name}.csv`);
+		download(csv([w().headers(otherCurrencies.length ? (tiers?.currency ?? '') : ''), ...rows]), `${name}.csv`);
 	}
 
 	function openLinks(chosen: Recipients): void {
@@ -150,6 +152,7 @@
 	{/each}
 	<Recognition {tiers} />
 	<div class="names"><Names {domain} of={sampleIDs} /></div>
+	{#if otherCurrencies.length}<Note>{w().onlyIn(tiers.currency, otherCurrencies)}</Note>{/if}
 	<TitledList title={w().tiers} remark={w().of(tiers.currency)}>
 		{#snippet action()}
 			{#if session.may('put-tier-limits')}
@@ -181,7 +184,14 @@
 	{/each}
 {/if}
 {#if dialog === 'import'}
-	<Lazy within load={() => import('./Import.svelte')} {domain} file={droppedFile} done={closeAndRefresh} />
+	<Lazy
+		within
+		load={() => import('./Import.svelte')}
+		{domain}
+		currency={tiers?.currency ?? ''}
+		file={droppedFile}
+		done={closeAndRefresh}
+	/>
 {:else if dialog === 'links'}
 	<Lazy
 		within

@@ -4,14 +4,12 @@
 	import { api } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
 	import { settle } from '../../api/settle';
-	import { keep, recall } from '../../app/draft';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Choice from '../../parts/Choice.svelte';
 	import Dialog from '../../parts/Dialog.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { common } from '../../text/common';
-	import { language } from '../../text/language.svelte';
 	import ImportAnswers from './ImportAnswers.svelte';
 	import ImportColumns from './ImportColumns.svelte';
 	import ImportList from './ImportList.svelte';
@@ -25,13 +23,12 @@
 
 	interface Props {
 		domain: string;
+		/** The currency of most recorded orders; empty: unknown. */
+		currency: string;
 		file?: File | undefined;
 		done: () => void;
 	}
-	let { domain, file, done }: Props = $props();
-
-	/** Where the currency of the last import is kept, which is proposed for the next. */
-	const currencyKey = 'order-currency';
+	let { domain, currency, file, done }: Props = $props();
 
 	let name = '';
 	let sheets: Sheet[] = $state.raw([]);
@@ -48,7 +45,7 @@
 			return w().needsDay;
 		}
 		if (plan?.sums?.some((sum) => !sum.currency)) {
-			return w().needsCurrency;
+			return w().needsCurrency(currency);
 		}
 		return plan?.unknown_states?.length ? w().needsStates : '';
 	});
@@ -67,8 +64,7 @@
 	});
 
 	function show(sheet: Sheet | undefined): void {
-		const { currency } = recall(currencyKey, { currency: language.code === 'zh' ? 'CNY' : 'EUR' });
-		preview = sheet && new Preview(sheet, name, domain, currency);
+		preview = sheet && new Preview(sheet, name, domain);
 	}
 
 	async function read(chosen: File | undefined): Promise<void> {
@@ -99,7 +95,6 @@
 		const timer = setInterval(showProgress, 1500);
 		try {
 			result = await preview?.store();
-			keep(currencyKey, { currency: preview?.answers.currency });
 		} catch (error) {
 			problem = errorMessage(error);
 		}

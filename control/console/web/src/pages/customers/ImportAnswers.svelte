@@ -13,7 +13,7 @@
 	const has = (...reasons: string[]) => !!plan?.skipped?.some(({ reason }) => reasons.includes(reason));
 	const optionsOf = (texts: Record<string, string>): [string, string][] => Object.entries(texts);
 
-	/** Once asked, the currency stays asked: it may have been filled in before anybody typed. */
+	/** Once asked, the currency stays asked: the answer takes away the reason for asking. */
 	let asksCurrency = $state(false);
 	$effect(() => {
 		const hasColumn = preview.header?.columns?.some(({ field }) => field === 'currency');
@@ -46,7 +46,7 @@
 		/>
 	{/if}
 	{#if asksCurrency}
-		<Field label={w().currency} placeholder="EUR" bind:value={answers.currency} maxlength={3} />
+		<Field label={w().currency} bind:value={answers.currency} maxlength={3} />
 	{/if}
 	<Reading of={preview.people} bind:value={preview.reading} />
 </div>

@@ -36,9 +36,11 @@
 	function statusOf(one: Import): string {
 		switch (one.status) {
 			case 'undone':
-				return w().undone(one.removed, one.restored, one.kept);
+				return one.removed + one.restored + one.kept
+					? w().undone(one.removed, one.restored, one.kept)
+					: w().unchanged;
 			case 'undoing':
-				return w().undoing(one.removed + one.restored + one.kept, one.stored);
+				return w().undoing(one.removed + one.restored);
 			case 'incomplete':
 				return w().incomplete(one.stored, one.reports);
 			default:

@@ -29,7 +29,7 @@
 		{w().people(row.customers, customerShare)}
 		<i style:width={customerShare}></i>
 		<i class="value" style:width={valueShare}></i>
-		{w().value(valueShare)}
+		{totalValue ? w().value(valueShare) : ''}
 	</div>
 	<div class="second soft">↑ {w().came(row.came)}<br />↓ {w().went(row.went)}</div>
 	<p class="second">{w().todo[row.tier]}</p>

@@ -41,6 +41,10 @@ export const importWords = words({
 		differing: (n: number) =>
 			`Already recorded with another amount, which stays: ${orders(n)}. To correct it, undo the earlier import first.`,
 		takenBack: (n: number) => `Recorded earlier, and now cancelled or refunded: ${orders(n)}.`,
+		deducted: (sums: string) => `Newly deducted from orders that were recorded earlier: ${sums}.`,
+		corrected: (n: number) => `Reported by a browser with another amount, which the file’s replaces: ${orders(n)}.`,
+		stillCounted: (n: number) =>
+			`Not paid according to this file, but recorded earlier and still counted: ${orders(n)}. To deduct such an order, import it as cancelled.`,
 		items: (n: number) => `Added to their orders as further items: ${counted(n, 'row')}.`,
 		repeats: (n: number) => `Part of an order above, whose amount counts once: ${counted(n, 'row')}.`,
 		anonymous: (n: number) =>
@@ -66,7 +70,10 @@ export const importWords = words({
 		extents: { orders: 'the whole order', items: 'one item' },
 		currency: 'Currency for orders without one',
 		needsDay: 'Choose the column with the date, or a date for the orders without one.',
-		needsCurrency: 'Enter the currency, such as EUR or USD.',
+		needsCurrency: (usual: string) =>
+			usual
+				? `Enter the currency. Most recorded orders are in ${usual}.`
+				: 'Enter the currency, such as EUR or USD.',
 		needsStates: 'Say what each unknown status means.',
 		columnsTitle: 'Columns',
 		fields: {
@@ -93,7 +100,8 @@ export const importWords = words({
 		newerFirst: 'To undo this import, undo the newer ones first.',
 		incomplete: (n: number, of: number) =>
 			`Only ${number(n)} of ${number(of)} are stored so far. If it was interrupted, import the file again.`,
-		undoing: (n: number, of: number) => `${number(n)} of ${number(of)} undone so far.`,
+		undoing: (n: number) => `Not fully undone yet: ${orders(n)} deleted or restored so far.`,
+		unchanged: 'Undone: this import had changed no order.',
 		undone: (removed: number, restored: number, kept: number) =>
 			`Undone: ${orders(removed)} deleted, ${number(restored)} restored${kept ? `, ${number(kept)} kept because reported again since` : ''}.`,
 		undoHow:
@@ -133,6 +141,10 @@ export const importWords = words({
 		known: (n: number) => `其中 ${number(n)} 单已有记录，不会重复计算。`,
 		differing: (n: number) => `有 ${number(n)} 单已有记录但金额不同，仍按原来的算。要改正，请先撤回之前的导入。`,
 		takenBack: (n: number) => `以前记下的 ${number(n)} 单现在已关闭或退款，不再计入。`,
+		deducted: (sums: string) => `从以前记下的订单里新扣除 ${sums}。`,
+		corrected: (n: number) => `有 ${number(n)} 单浏览器上报的金额不同，改按表格里的算。`,
+		stillCounted: (n: number) =>
+			`有 ${number(n)} 单在表格里没付款，但以前已经记下，仍然计入。要扣除，请把状态改成已取消再导入。`,
 		items: (n: number) => `有 ${number(n)} 行是同一订单的其他商品，金额已相加。`,
 		repeats: (n: number) => `有 ${number(n)} 行和上面是同一订单，金额只算一次。`,
 		anonymous: (n: number) =>
@@ -158,7 +170,8 @@ export const importWords = words({
 		extents: { orders: '整个订单的', items: '一件商品的' },
 		currency: '没写币种的订单用',
 		needsDay: '请选出日期所在的列，或者给没有日期的订单选一天。',
-		needsCurrency: '请填写币种，人民币是 CNY。',
+		needsCurrency: (usual: string) =>
+			usual ? `请填写币种。已有的订单多数是 ${usual}。` : '请填写币种，人民币是 CNY。',
 		needsStates: '请先说明不认识的状态是什么意思。',
 		columnsTitle: '各列是什么',
 		fields: {
@@ -185,7 +198,8 @@ export const importWords = words({
 		newerFirst: '要撤回这一次，请先撤回之后的。',
 		incomplete: (n: number, of: number) =>
 			`共 ${number(of)} 单，目前只保存了 ${number(n)} 单。如果中断了，请再导入一次。`,
-		undoing: (n: number, of: number) => `共 ${number(of)} 单，目前撤回了 ${number(n)} 单。`,
+		undoing: (n: number) => `还没撤回完，目前删除或恢复了 ${number(n)} 单。`,
+		unchanged: '已撤回：这次导入没有改动任何订单。',
 		undone: (removed: number, restored: number, kept: number) =>
 			`已撤回：删除 ${number(removed)} 单，恢复 ${number(restored)} 单${kept ? `；${number(kept)} 单之后又上报过，保留` : ''}。`,
 		undoHow:

@@ -27,10 +27,7 @@ export class Preview {
 		readonly sheet: Sheet,
 		readonly file: string,
 		readonly domain: string,
-		currency: string,
-	) {
-		this.answers.currency = currency;
-	}
+	) {}
 
 	get #query(): Query {
 		const currency = this.answers.currency.trim().toUpperCase();

@@ -31,6 +31,8 @@ export const customersWords = words({
 		noneText: 'Import your shop’s orders to see who buys often, who you might lose, and what to do about it.',
 		tiers: 'Four tiers, four approaches',
 		of: (currency: string) => `Order value over the past year${currency ? ` in ${currency}` : ''}`,
+		onlyIn: (currency: string, others: string[]) =>
+			`Only ${currency} is added up. The value of orders in ${others.map((code) => code || 'no stated currency').join(', ')} is left out.`,
 		limits: 'Change the limits',
 		names: { key: 'Top customers', high: 'High value', potential: 'Potential', lost: 'Lost' } as Record<
 			string,
@@ -123,8 +125,8 @@ export const customersWords = words({
 			lost: 'It’s been a while! We have some new products. Take a look when you get a chance: {link}',
 		} as Record<string, string>,
 		orTable: 'Or choose a file with a list of customers',
-		hashed: 'Phone numbers are hidden',
-		found: (n: number, missing: number) => `Phone numbers found: ${n}, still hidden: ${missing}`,
+		hashed: 'Phone numbers and email addresses are hidden',
+		found: (n: number, missing: number) => `Phone numbers or email addresses found: ${n}, still hidden: ${missing}`,
 		hashedHow:
 			'They are never uploaded, so only this device can show them. Choose your shop’s order file again to see them here and in the lists that you download.',
 		orderTable: 'Choose the order file',
@@ -135,12 +137,12 @@ export const customersWords = words({
 		likes: (of: string) => `Likes: ${of}.`,
 		make: 'Create the link',
 		url: 'link',
-		headers: [
+		headers: (only: string) => [
 			'customer',
 			'tier',
 			'previous tier',
 			'orders',
-			'order value',
+			only ? `order value (${only} only; other currencies left out)` : 'order value',
 			'referred orders',
 			'last seen',
 			'interests',
@@ -166,6 +168,8 @@ export const customersWords = words({
 		noneText: '导入店铺的订单表，就能看出谁常买、谁快流失、接下来做什么。',
 		tiers: '四类客户，分开经营',
 		of: (currency: string) => `近一年成交${currency ? `（${currency === 'CNY' ? '元' : currency}）` : ''}`,
+		onlyIn: (currency: string, others: string[]) =>
+			`成交额只算 ${currency}。其他币种（${others.map((code) => code || '未写币种').join('、')}）的订单算单数，不算金额。`,
 		limits: '调整分层标准',
 		names: { key: '核心客户', high: '高价值客户', potential: '潜力客户', lost: '流失客户' } as Record<
 			string,
@@ -251,9 +255,9 @@ export const customersWords = words({
 			lost: '好久没见您啦，最近上了些新东西，有空来看看：【链接】',
 		} as Record<string, string>,
 		orTable: '或者选一张有很多客户的表格',
-		hashed: '现在看不到手机号',
-		found: (n: number, missing: number) => `找到 ${n} 个手机号，还有 ${missing} 个看不到`,
-		hashedHow: '手机号从不上传，只有你的手机或电脑知道。再选一次店铺的订单表，这里和名单里就有手机号了。',
+		hashed: '现在看不到手机号或邮箱',
+		found: (n: number, missing: number) => `找到 ${n} 个手机号或邮箱，还有 ${missing} 个看不到`,
+		hashedHow: '手机号和邮箱从不上传，只有你的手机或电脑知道。再选一次店铺的订单表，这里和名单里就能看到了。',
 		orderTable: '选择订单表',
 		nameless: (id: string) => `客户 ${id}`,
 		spent: (n: number, value: string) => `近一年买了 ${number(n)} 单，共 ${value}。`,
@@ -262,6 +266,15 @@ export const customersWords = words({
 		likes: (of: string) => `喜欢：${of}。`,
 		make: '生成链接',
 		url: '专属链接',
-		headers: ['客户', '分层', '月初分层', '订单', '成交额', '带来的订单', '最近一次', '喜好'],
+		headers: (only: string) => [
+			'客户',
+			'分层',
+			'月初分层',
+			'订单',
+			only ? `成交额（只算 ${only}，不含其他币种）` : '成交额',
+			'带来的订单',
+			'最近一次',
+			'喜好',
+		],
 	},
 });
