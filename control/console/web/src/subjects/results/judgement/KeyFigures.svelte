@@ -90,7 +90,11 @@
 	{#if connect && (showsOrders || !results.goal)}
 		<div>
 			<dt>{w().shop}</dt>
-			<dd class="second"><button type="button" onclick={connect}>{w().connect}</button></dd>
+			<dd class="second">
+				<button type="button" onclick={connect}>
+					{now.orders || before.orders ? w().reporting : w().connect}
+				</button>
+			</dd>
 		</div>
 	{/if}
 	{#if results.imported_clicks}
