@@ -23,14 +23,25 @@ func TestClusterFetchedListMeetsTheGuard(t *testing.T) {
 	c.start(0)
 	c.ask(0, "PUT", "/v1/guard", `{"strict":true}`, http.StatusOK)
 	const rules = "name: x\nrules: [{when: visit.ip in lists.bad, then: deny}]\n"
-	if status, answer, _ := c.try(0, "POST", "/v1/filters/x?promote=all", rules, "Content-Type", "application/yaml"); status != http.StatusCreated {
+	if status, answer, _ := c.try(
+		0,
+		"POST",
+		"/v1/filters/x?promote=all",
+		rules,
+		"Content-Type",
+		"application/yaml",
+	); status != http.StatusCreated {
 		t.Fatal(answer)
 	}
 	fetch := func() { c.ask(0, "PUT", "/v1/lists/bad?kind=networks&url="+source.URL, "", http.StatusOK) }
 	shows := func(path, text string) bool { return strings.Contains(c.ask(0, "GET", path, "", http.StatusOK), text) }
 
 	fetch()
-	await.Until(t, "the entries are held back", func() bool { return shows("/v1/lists/bad", "held back; this change would refuse") })
+	await.Until(
+		t,
+		"the entries are held back",
+		func() bool { return shows("/v1/lists/bad", "held back; this change would refuse") },
+	)
 	if !shows("/v1/lists/bad", `"entries":0`) {
 		t.Error("a strict guard has let the entries in")
 	}

@@ -189,12 +189,30 @@ func (s *Server) compose() {
 	edges.Register(s.feed)
 	s.node.Attach(edges, s.clicks, s.APIURL())
 	s.leader = leader.New(leader.Config{
-		Node: s.node, Dir: c.Dir, BaseURL: c.BaseURL, ConsoleURL: strings.TrimRight(cmp.Or(c.ConsoleURL, s.APIURL()), "/"), Token: c.Token, FinalizeAtStart: c.FinalizeAtStart,
-		TrashEvery: c.TrashEvery, CheckEvery: c.CheckEvery, CheckPause: c.CheckPause, OutgoingTimeout: c.OutgoingTimeout, JudgeEvery: c.JudgeEvery,
-		WebhookAddresses: c.addresses(c.PrivateWebhooks), PrivateDestinations: c.PrivateDestinations, DNSProgram: c.DNSProgram,
-		Version: c.Version, Logger: c.Logger, Registerer: s.registry, KeepRows: s.detailsKeeper().Keep,
-		ToChinese: chinese.Translate,
-		Mail:      func(ctx context.Context, to, subject, text string) error { return s.admin.Mail(ctx, to, subject, text) },
+		Node:            s.node,
+		Dir:             c.Dir,
+		BaseURL:         c.BaseURL,
+		ConsoleURL:      strings.TrimRight(cmp.Or(c.ConsoleURL, s.APIURL()), "/"),
+		Token:           c.Token,
+		FinalizeAtStart: c.FinalizeAtStart,
+		TrashEvery:      c.TrashEvery,
+		CheckEvery:      c.CheckEvery,
+		CheckPause:      c.CheckPause,
+		OutgoingTimeout: c.OutgoingTimeout,
+		JudgeEvery:      c.JudgeEvery,
+		WebhookAddresses: c.addresses(
+			c.PrivateWebhooks,
+		),
+		PrivateDestinations: c.PrivateDestinations,
+		DNSProgram:          c.DNSProgram,
+		Version:             c.Version,
+		Logger:              c.Logger,
+		Registerer:          s.registry,
+		KeepRows:            s.detailsKeeper().Keep,
+		ToChinese:           chinese.Translate,
+		Mail: func(ctx context.Context, to, subject, text string) error {
+			return s.admin.Mail(ctx, to, subject, text)
+		},
 	})
 	s.examples.version = c.Version
 	s.country, _ = country.Open(country.Config{Path: c.CountryDB, Logger: c.Logger.With("part", "country")}) // fails only for a negative interval

@@ -183,7 +183,10 @@ func customers(t *testing.T, s *system, p *page) {
 	p.sees("王 ")
 	p.await("the message that was typed", `suodi.field('要发的话').value === '上新了：【链接】'`)
 	p.press("发完了，从这台设备清除")
-	p.await("no number on the device", `!JSON.stringify(localStorage).includes('8000') && !suodi.text().includes('接着发')`)
+	p.await(
+		"no number on the device",
+		`!JSON.stringify(localStorage).includes('8000') && !suodi.text().includes('接着发')`,
+	)
 	own := regexp.MustCompile(`"(V\d+)","(http[^"]+)","([^"]+)"`)
 	var invited []string
 	for _, one := range []struct{ verb, slug, who string }{{"给这 5 位写问候", "hi", "V20 V21 V22 V23 V24"}, {"邀请这 2 位进 VIP 群", "vip", "V00 V01"}} {
@@ -303,7 +306,12 @@ func customers(t *testing.T, s *system, p *page) {
 	p.press("不算")
 	p.sees("日已付")
 	p.goTo("/customers/partners" + month)
-	if table := p.saves("下载本月汇总"); !strings.Contains(table, `"li","李姐陶艺","`+at.Format("2006-01")+`",3,"","",44.2,"","CNY"`) {
+	if table := p.saves(
+		"下载本月汇总",
+	); !strings.Contains(
+		table,
+		`"li","李姐陶艺","`+at.Format("2006-01")+`",3,"","",44.2,"","CNY"`,
+	) {
 		t.Errorf("the month's table: %s", table)
 	}
 	if lines := p.saves("下载订单明细"); !strings.Contains(lines, `"…1001","订单",342,34.2,"CNY","已付"`) {

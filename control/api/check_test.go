@@ -13,9 +13,15 @@ func TestCheckFilterInChinese(t *testing.T) {
 	check := func(rule string) *answer {
 		return n.do("POST", "/v1/filters/x/check", `{"source":"name: x\nrules:\n  - `+rule+`\n"}`, "Accept-Language", "zh-CN").want(200)
 	}
-	check(`{when: true, then: dney}`).is(`then 是 "dney"；应为 pass、allow、deny、guide、route、log；是不是 "deny"？`, "errors", 0, "message")
-	check(`{when: visit.user_agnet == '', then: deny}`).is(`不认识 "visit.user_agnet"；是不是 "visit.user_agent"？`, "errors", 0, "message")
-	check(`{when: visit.referrer_host in lists.rivals, then: deny}`).is("还没有名单 rivals，所以里面什么都没有；请先建立", "warnings", 0, "message")
+	check(
+		`{when: true, then: dney}`,
+	).is(`then 是 "dney"；应为 pass、allow、deny、guide、route、log；是不是 "deny"？`, "errors", 0, "message")
+	check(
+		`{when: visit.user_agnet == '', then: deny}`,
+	).is(`不认识 "visit.user_agnet"；是不是 "visit.user_agent"？`, "errors", 0, "message")
+	check(
+		`{when: visit.referrer_host in lists.rivals, then: deny}`,
+	).is("还没有名单 rivals，所以里面什么都没有；请先建立", "warnings", 0, "message")
 }
 
 // TestCheckFilter checks rule sets as an editor does, and tries them on a visit.

@@ -33,8 +33,14 @@ func visited(t *testing.T) *node {
 	var visits []feed.SampledVisit
 	for i := range 200 {
 		v := abi.Visit{
-			Facts: abi.AllFacts, UserAgent: []byte(safari), Platforms: found.Set, Platform: found.Platform, App: found.App, OS: found.OS,
-			IP: netip.AddrFrom4([4]byte{198, 51, byte(i), 0}).As16(), Hash: uint64(i*50) << 32,
+			Facts:     abi.AllFacts,
+			UserAgent: []byte(safari),
+			Platforms: found.Set,
+			Platform:  found.Platform,
+			App:       found.App,
+			OS:        found.OS,
+			IP:        netip.AddrFrom4([4]byte{198, 51, byte(i), 0}).As16(),
+			Hash:      uint64(i*50) << 32,
 		}
 		v.Allow.Add(browser.Number)
 		record := make([]byte, abi.BufferSize)
@@ -42,7 +48,10 @@ func visited(t *testing.T) *node {
 		if err != nil {
 			t.Fatal(err)
 		}
-		visits = append(visits, feed.SampledVisit{Visit: record[:size], Link: link.Key{Domain: "go.example.com", Slug: "a"}.Bytes()})
+		visits = append(
+			visits,
+			feed.SampledVisit{Visit: record[:size], Link: link.Key{Domain: "go.example.com", Slug: "a"}.Bytes()},
+		)
 	}
 	e := n.connect("e")
 	e.set(func() { e.visits = visits })
@@ -80,12 +89,19 @@ func riskyChanges() map[string]riskyChange {
 	}
 	named := func(n *node) { n.push("x?promote=all&chain=no&confirm=x", everybody).want(201) }
 	limits := func(all string) string {
-		return oneRule(`when: visit.slug == "rare", then: deny, limit: 10/hour`) + `  - {when: "true", then: deny, limit: ` + all + "}\n"
+		return oneRule(
+			`when: visit.slug == "rare", then: deny, limit: 10/hour`,
+		) + `  - {when: "true", then: deny, limit: ` + all + "}\n"
 	}
 	soon := time.Now().UTC().AddDate(2, 0, 0).Truncate(time.Minute)
 	return map[string]riskyChange{
 		"a large canary": {
-			nil, "POST", "/v1/filters/x?promote=canary&percent=99", everybody, "x", `refuse 198 of 200 visits by people; the cause is the filter x`,
+			nil,
+			"POST",
+			"/v1/filters/x?promote=canary&percent=99",
+			everybody,
+			"x",
+			`refuse 198 of 200 visits by people; the cause is the filter x`,
 		},
 		"a canary that grows": {
 			func(n *node) { n.push("x?promote=canary&strict=true", everybody).want(201) },
@@ -105,9 +121,17 @@ func riskyChanges() map[string]riskyChange {
 			"POST", "/v1/filters/x?promote=all", limits("1/second"), "x", "once a limit",
 		},
 		"ten minutes a day": {
-			nil, "POST", "/v1/filters/x?promote=all",
-			oneRule(fmt.Sprintf(`when: visit.hour == %d && visit.minute >= 10 && visit.minute < 20, then: deny`, (soon.Hour()+12)%24)),
-			"x", "that happens at",
+			nil,
+			"POST",
+			"/v1/filters/x?promote=all",
+			oneRule(
+				fmt.Sprintf(
+					`when: visit.hour == %d && visit.minute >= 10 && visit.minute < 20, then: deny`,
+					(soon.Hour()+12)%24,
+				),
+			),
+			"x",
+			"that happens at",
 		},
 		"a rollback": {
 			func(n *node) {
@@ -119,13 +143,27 @@ func riskyChanges() map[string]riskyChange {
 		"one step too many": {
 			func(n *node) {
 				listed(n)
-				n.do("PUT", "/v1/lists/bad?confirm=bad", "198.51.0.0/18\n198.51.64.0/19\n", "Content-Type", "text/plain").want(200)
+				n.do("PATCH", "/v1/lists/bad?confirm=bad", `{"add":["198.51.0.0/18","198.51.64.0/19"]}`).want(200)
 			},
 			"PATCH", "/v1/lists/bad", `{"add":["198.51.96.0/20"]}`, "bad", "together with the other rules, 112 would be refused",
 		},
-		"a guide for browsers": {nil, "POST", "/v1/filters/x?promote=all", oneRule(`when: "true", then: guide`), "x", "divert 200 of 200"},
-		"an entry of a list":   {listed, "PATCH", "/v1/lists/bad", `{"add":["0.0.0.0/0"]}`, "bad", "refuse 200 of 200"},
-		"a whole list":         {listed, "PUT", "/v1/lists/bad", "198.51.0.0/18\n198.51.99.7\n", "bad", "refuse 65 of 200"},
+		"a guide for browsers": {
+			nil,
+			"POST",
+			"/v1/filters/x?promote=all",
+			oneRule(`when: "true", then: guide`),
+			"x",
+			"divert 200 of 200",
+		},
+		"an entry of a list": {listed, "PATCH", "/v1/lists/bad", `{"add":["0.0.0.0/0"]}`, "bad", "refuse 200 of 200"},
+		"a whole list": {
+			listed,
+			"PUT",
+			"/v1/lists/bad",
+			"198.51.0.0/18\n198.51.99.7\n",
+			"bad",
+			"refuse 65 of 200",
+		},
 		"undoing a repair": {
 			func(n *node) {
 				listed(n)
@@ -134,15 +172,34 @@ func riskyChanges() map[string]riskyChange {
 			},
 			"POST", "/v1/lists/bad/undo", "", "bad", "refuse 200 of 200",
 		},
-		"a platform": {nil, "PUT", "/v1/platforms/oops", `{"en":"Oops","kind":"app","match":["Mobile"]}`, "oops", "for another platform"},
-		"the chain":  {named, "PUT", "/v1/chain", `{"filters":["platform","x"]}`, "chain", "refuse 200 of 200"},
+		"a platform": {
+			nil,
+			"PUT",
+			"/v1/platforms/oops",
+			`{"en":"Oops","kind":"app","match":["Mobile"]}`,
+			"oops",
+			"for another platform",
+		},
+		"the chain": {named, "PUT", "/v1/chain", `{"filters":["platform","x"]}`, "chain", "refuse 200 of 200"},
 		"a parameter": {
 			func(n *node) {
-				n.push("x?promote=all", oneRule(`when: params.closed, then: deny`)+"params: {closed: {type: bool}}\n").want(201)
+				n.push("x?promote=all", oneRule(`when: params.closed, then: deny`)+"params: {closed: {type: bool}}\n").
+					want(201)
 			},
-			"PUT", "/v1/chain", `{"filters":["platform","x"],"params":{"x":{"closed":true}}}`, "chain", "refuse 200 of 200",
+			"PUT",
+			"/v1/chain",
+			`{"filters":["platform","x"],"params":{"x":{"closed":true}}}`,
+			"chain",
+			"refuse 200 of 200",
 		},
-		"a domain's filters": {named, "PATCH", "/v1/domains/go.example.com", `{"filters":[{"name":"x"}]}`, "go.example.com", "refuse 200 of 200"},
+		"a domain's filters": {
+			named,
+			"PATCH",
+			"/v1/domains/go.example.com",
+			`{"filters":[{"name":"x"}]}`,
+			"go.example.com",
+			"refuse 200 of 200",
+		},
 	}
 }
 
@@ -236,15 +293,18 @@ func TestGuardSaysWhenEdgesDoNotTell(t *testing.T) {
 	n := open(t)
 	e := n.connect("e")
 	e.set(func() { e.busy = true })
-	n.do("PUT", "/v1/platforms/mango?strict=true", `{"en":"Mango","kind":"app","match":["Mango/"]}`).problem(409, "it is unknown whether")
+	n.do("PUT", "/v1/platforms/mango?strict=true", `{"en":"Mango","kind":"app","match":["Mango/"]}`).
+		problem(409, "it is unknown whether")
 }
 
 func TestWithoutVisitsKnownBrowsersStandIn(t *testing.T) {
 	t.Parallel()
 	n := open(t)
-	n.push("x?promote=all&strict=true", oneRule(`when: 'visit.country != "CN"', then: deny`)).problem(409, "made up from known browsers")
+	n.push("x?promote=all&strict=true", oneRule(`when: 'visit.country != "CN"', then: deny`)).
+		problem(409, "made up from known browsers")
 	n.push("x?promote=all&strict=true", oneRule(`when: 'visit.country == "CN"', then: deny`)).want(201)
-	n.do("PUT", "/v1/platforms/oops?strict=true", `{"en":"Oops","kind":"app","match":["Mobile"]}`).problem(409, "for another platform")
+	n.do("PUT", "/v1/platforms/oops?strict=true", `{"en":"Oops","kind":"app","match":["Mobile"]}`).
+		problem(409, "for another platform")
 }
 
 func TestRollbackAfterAHaltLeavesTheGoodVersion(t *testing.T) {
@@ -279,7 +339,12 @@ func TestListsOfParts(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	rules := oneRule(`when: visit.user_agent in lists.agents, then: deny, status: 451`)
-	check, err := json.Marshal(map[string]any{"source": rules, "visit": map[string]string{"user_agent": "Mozilla/5.0 (compatible; GPTBot/1.0)"}})
+	check, err := json.Marshal(
+		map[string]any{
+			"source": rules,
+			"visit":  map[string]string{"user_agent": "Mozilla/5.0 (compatible; GPTBot/1.0)"},
+		},
+	)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -289,7 +354,10 @@ func TestListsOfParts(t *testing.T) {
 		t.Errorf("no hint at parts: %s", words.unescaped())
 	}
 	n.do("PUT", "/v1/lists/agents?kind=parts", "GPTBot\n", "Content-Type", "text/plain").want(200)
-	n.do("POST", "/v1/filters/x/check", string(check)).is("deny", "verdict", "action").is(451, "verdict", "answer", "status").is("[]", "warnings")
+	n.do("POST", "/v1/filters/x/check", string(check)).
+		is("deny", "verdict", "action").
+		is(451, "verdict", "answer", "status").
+		is("[]", "warnings")
 	var many []string
 	for i := range 4000 {
 		many = append(many, fmt.Sprintf(`"crawler-%08d"`, i))
@@ -305,7 +373,9 @@ func TestTryOnALog(t *testing.T) {
 	n := open(t)
 	n.push("x?promote=all", oneRule(`when: visit.slug == "old", then: deny`)).want(201)
 	try := func(log []byte) *answer {
-		body, err := json.Marshal(map[string]any{"source": oneRule(`when: visit.slug == "new", then: deny`), "log": log})
+		body, err := json.Marshal(
+			map[string]any{"source": oneRule(`when: visit.slug == "new", then: deny`), "log": log},
+		)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -315,7 +385,13 @@ func TestTryOnALog(t *testing.T) {
 	for _, slug := range []string{"old", "new", "new", "other"} {
 		log = fmt.Appendf(log, "192.0.2.1 - - [01/Oct/2026:10:00:00 +0000] \"GET /%s HTTP/1.1\" 302 0 \"-\" %q\n", slug, safari)
 	}
-	try(log).want(200).is(4, "lines").is(3, "changed").is("pass→deny", "by_answer", 0, "name").is("go.example.com/new", "by_link", 0, "name")
+	try(
+		log,
+	).want(200).
+		is(4, "lines").
+		is(3, "changed").
+		is("pass→deny", "by_answer", 0, "name").
+		is("go.example.com/new", "by_link", 0, "name")
 	try([]byte("a diary\n")).problem(422, "no line of the log is a request")
 	try(make([]byte, 8<<20+1)).problem(413, "suodi filter try")
 }

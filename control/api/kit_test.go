@@ -205,19 +205,32 @@ func TestKitTravels(t *testing.T) {
 func TestKitAsksForAddresses(t *testing.T) {
 	t.Parallel()
 	n := open(t)
-	n.do("POST", "/v1/live-codes", `{"slug":"shops","title":"Shops","fallback":{"url":"https://first.example/"},"slots":[
-		{"name":"North 1","topic":"North"},{"name":"North 2","topic":"North"},{"name":"South 1","topic":"South"}]}`).want(201)
+	n.do("POST", "/v1/live-codes", `{"slug":"shops","title":"Shops",
+		"fallback":{"url":"https://first.example/"},"slots":[
+		{"name":"North 1","topic":"North"},{"name":"North 2","topic":"North"},{"name":"South 1","topic":"South"}]}`).
+		want(201)
 	n.do("POST", "/v1/links", `{"slug":"week","url":"https://first.example/","week":{"entries":[
 		{"days":["mon"],"title":"Bread","url":"https://market.example/item?id=1&shop=first","text":"看www.first.example/a。{link}"},
 		{"date":"2020-01-01","title":"Opening","url":"https://first.example/"}]}}`).want(201)
-	packed := n.do("POST", "/v1/kits/export", `{"name":"x","links":["go.example.com/shops","go.example.com/week"]}`).want(200)
-	packed.is("more_groups", "left_out", 0, "what").is("past_post", "left_out", 1, "what").is("Opening", "left_out", 1, "name")
-	packed.is("Where should “Bread” lead?", "questions", 1, "ask").is("North, South", "questions", 3, "example").is(nil, "questions", 4)
+	packed := n.do("POST", "/v1/kits/export", `{"name":"x","links":["go.example.com/shops","go.example.com/week"]}`).
+		want(200)
+	packed.is("more_groups", "left_out", 0, "what").
+		is("past_post", "left_out", 1, "what").
+		is("Opening", "left_out", 1, "name")
+	packed.is("Where should “Bread” lead?", "questions", 1, "ask").
+		is("North, South", "questions", 3, "example").
+		is(nil, "questions", 4)
 
 	use := `{"file":` + quoted(packed.get("file").(string)) + `,"answers":{"topics_4":"East, West, Old town"`
 	n.do("POST", "/v1/kit-uses", use+`}}`).problem(422, "address_1")
-	made := n.do("POST", "/v1/kit-uses", use+`,"address_1":"two.example","address_2":"two.example/b","address_3":"two.example/c"}}`)
-	made.want(201).is("Old town 1", "links", 0, "live", "slots", 2, "name").is("https://two.example/b", "links", 1, "week", "entries", 0, "url")
+	made := n.do(
+		"POST",
+		"/v1/kit-uses",
+		use+`,"address_1":"two.example","address_2":"two.example/b","address_3":"two.example/c"}}`,
+	)
+	made.want(201).
+		is("Old town 1", "links", 0, "live", "slots", 2, "name").
+		is("https://two.example/b", "links", 1, "week", "entries", 0, "url")
 	if links := fmt.Sprint(made.get("links")); strings.Contains(links, "first") || strings.Contains(links, "North") {
 		t.Errorf("the second shop has what is the first one's: %s", links)
 	}

@@ -306,7 +306,21 @@ var rights = map[string]right{
 }
 
 // withoutToken are the operations for people who have not signed in yet.
-var withoutToken = []string{"create-session", "read-invitation", "accept-invitation", "begin-passkey-session", "create-passkey-session", "list-sign-in-ways", "forget-password", "list-guest-domains", "create-guest-link", "decode-guest-qr", "create-report", "read-share", "read-partner"}
+var withoutToken = []string{
+	"create-session",
+	"read-invitation",
+	"accept-invitation",
+	"begin-passkey-session",
+	"create-passkey-session",
+	"list-sign-in-ways",
+	"forget-password",
+	"list-guest-domains",
+	"create-guest-link",
+	"decode-guest-qr",
+	"create-report",
+	"read-share",
+	"read-partner",
+}
 
 // route is an operation of the API's description.
 type route struct{ id, method, path string }

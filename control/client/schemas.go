@@ -470,12 +470,31 @@ type ChainFields struct {
 	Params map[string]json.RawMessage `json:"params,omitempty"`
 }
 
+type ChangeCount struct {
+	Lines int    `json:"lines"`
+	Name  string `json:"name"`
+}
+
 type ChangeOwnershipInput struct {
 	// Objects to remove from the declaration. They then have no owner.
 	Release Patch[[]string] `json:"release,omitzero"`
 	// Objects to add to the declaration, each as kind and name, such as link
 	// go.example.com/a. They must exist and have no other owner.
 	Take Patch[[]string] `json:"take,omitzero"`
+}
+
+type ChangedRequest struct {
+	After  string    `json:"after"`
+	At     time.Time `json:"at"`
+	Before string    `json:"before"`
+	// Number of its line in the log.
+	Line int `json:"line"`
+	// Host and path.
+	Link     string `json:"link"`
+	Platform string `json:"platform"`
+	// Number of the new version's rule that decides, from 1; absent: none does.
+	Rule      int    `json:"rule,omitempty"`
+	UserAgent string `json:"user_agent"`
 }
 
 type CheckBlockedResult struct {
@@ -4017,36 +4036,17 @@ type Refunds struct {
 	Values []Value `json:"values"`
 }
 
-type ReplayCount struct {
-	Lines int    `json:"lines"`
-	Name  string `json:"name"`
-}
-
-type ReplayExample struct {
-	After  string    `json:"after"`
-	At     time.Time `json:"at"`
-	Before string    `json:"before"`
-	// Number of its line in the log.
-	Line int `json:"line"`
-	// Host and path.
-	Link     string `json:"link"`
-	Platform string `json:"platform"`
-	// Number of the new version's rule that decides, from 1; absent: none does.
-	Rule      int    `json:"rule,omitempty"`
-	UserAgent string `json:"user_agent"`
-}
-
 type ReplayReport struct {
 	// Those by what changes, such as pass→deny; most frequent first.
-	ByAnswer []ReplayCount `json:"by_answer"`
+	ByAnswer []ChangeCount `json:"by_answer"`
 	// Those by the visitor's platform; the ten most frequent.
-	ByApp []ReplayCount `json:"by_app"`
+	ByApp []ChangeCount `json:"by_app"`
 	// Those by host and path; the ten most frequent among the first 100,000 that occur.
-	ByLink []ReplayCount `json:"by_link"`
+	ByLink []ChangeCount `json:"by_link"`
 	// Requests that would be answered differently.
 	Changed int `json:"changed"`
 	// Up to ten of them, each with another rule, change or platform.
-	Examples []ReplayExample `json:"examples"`
+	Examples []ChangedRequest `json:"examples"`
 	// Number of the first of those.
 	FirstSkipped int `json:"first_skipped,omitempty"`
 	// Time of the earliest request.
@@ -4057,7 +4057,7 @@ type ReplayReport struct {
 	// Requests in the log.
 	Lines int `json:"lines"`
 	// The rules of the new version, in order; none for a module.
-	Rules []ReplayRule `json:"rules"`
+	Rules []RuleEffect `json:"rules"`
 	// Lines that are no requests in a known format.
 	Skipped int `json:"skipped"`
 	// Time of the latest request.
@@ -4065,20 +4065,6 @@ type ReplayReport struct {
 	// Visits that they stand for: more than lines if an edge logged only a sample, in which
 	// case limits are reached too late.
 	Visits int `json:"visits"`
-}
-
-type ReplayRule struct {
-	// How many of those the version in force answers differently.
-	Changed int `json:"changed"`
-	// Requests whose answer it decided.
-	Decided int `json:"decided"`
-	// Units of fuel that it takes on its own, on average over a sample of the requests that
-	// reach it; absent: none does.
-	Fuel int `json:"fuel,omitempty"`
-	// Line of the rule set where it begins.
-	Line int `json:"line,omitempty"`
-	// The rule's name, or the beginning of its condition.
-	Name string `json:"name"`
 }
 
 type Report struct {
@@ -4200,6 +4186,20 @@ type RowNote struct {
 	Slug string `json:"slug,omitempty"`
 	// What is wrong and how to fix it, or other information.
 	Text string `json:"text"`
+}
+
+type RuleEffect struct {
+	// How many of those the version in force answers differently.
+	Changed int `json:"changed"`
+	// Requests whose answer it decided.
+	Decided int `json:"decided"`
+	// Units of fuel that it takes on its own, on average over a sample of the requests that
+	// reach it; absent: none does.
+	Fuel int `json:"fuel,omitempty"`
+	// Line of the rule set where it begins.
+	Line int `json:"line,omitempty"`
+	// The rule's name, or the beginning of its condition.
+	Name string `json:"name"`
 }
 
 type RuleMatch struct {

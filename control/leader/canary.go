@@ -54,7 +54,10 @@ func isFirstRun(events []*statepb.FilterEvent, version uint32) bool {
 			happened = append(happened, event.GetWhat())
 		}
 	}
-	return slices.Equal(happened, []statepb.Happened{statepb.Happened_HAPPENED_PUSHED, statepb.Happened_HAPPENED_CANARY_STARTED})
+	return slices.Equal(
+		happened,
+		[]statepb.Happened{statepb.Happened_HAPPENED_PUSHED, statepb.Happened_HAPPENED_CANARY_STARTED},
+	)
 }
 
 func (c canaries) Readings(filter string) (readings []rollout.Reading) {

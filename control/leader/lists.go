@@ -60,8 +60,15 @@ func newListFetcher(config Config) *listFetcher {
 		return to.Addr().Unmap().IsPrivate() && to.Addr() != secrets || config.WebhookAddresses != nil && config.WebhookAddresses(to)
 	})
 	return &listFetcher{
-		node: config.Node, client: &http.Client{Transport: transport, Timeout: time.Minute}, logger: config.Logger.With("part", "lists"), tried: map[string]listTry{},
-		risks:     &risk.Assessor{Stage: &staging.Stage{Backend: config.Node}, Catalog: catalog.NewCache(), Now: config.Node.Now},
+		node:   config.Node,
+		client: &http.Client{Transport: transport, Timeout: time.Minute},
+		logger: config.Logger.With("part", "lists"),
+		tried:  map[string]listTry{},
+		risks: &risk.Assessor{
+			Stage:   &staging.Stage{Backend: config.Node},
+			Catalog: catalog.NewCache(),
+			Now:     config.Node.Now,
+		},
 		toChinese: config.ToChinese,
 	}
 }
@@ -110,7 +117,10 @@ func (f *listFetcher) update(ctx context.Context, l state.Blocklist) (found bool
 	if problem != l.GetProblem() {
 		l.Problem = problem
 		edit := &statepb.EditBlocklist{List: l.Blocklist, Expected: expected}
-		outcome, err := f.propose(ctx, &statepb.Operation{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: edit}})
+		outcome, err := f.propose(
+			ctx,
+			&statepb.Operation{Operation: &statepb.Operation_EditBlocklist{EditBlocklist: edit}},
+		)
 		if err != nil {
 			return false, err
 		}
@@ -120,7 +130,11 @@ func (f *listFetcher) update(ctx context.Context, l state.Blocklist) (found bool
 		return found, nil
 	}
 	put := &statepb.PutBlocklist{List: l.Blocklist, Expected: expected}
-	if _, err = blocklist.Replace(ctx, f.node, blocklist.Replacement{Put: put, Entries: entries, Actor: system}); err != nil {
+	if _, err = blocklist.Replace(
+		ctx,
+		f.node,
+		blocklist.Replacement{Put: put, Entries: entries, Actor: system},
+	); err != nil {
 		return false, err // it is tried again soon
 	}
 	if fetched.risks != "" {
@@ -147,7 +161,11 @@ type fetchedList struct {
 	isHeldBack bool
 }
 
-func (f *listFetcher) assess(ctx context.Context, l state.Blocklist, entries *safety.List) (fetched fetchedList, err error) {
+func (f *listFetcher) assess(
+	ctx context.Context,
+	l state.Blocklist,
+	entries *safety.List,
+) (fetched fetchedList, err error) {
 	if entries == nil {
 		return fetched, nil
 	}
@@ -169,7 +187,11 @@ func (f *listFetcher) assess(ctx context.Context, l state.Blocklist, entries *sa
 	if err != nil || !fetched.differs || len(users[name]) == 0 {
 		return fetched, err
 	}
-	fetched.change = risk.Change{Kind: "list", Name: name, Make: risk.Replacing(&statepb.PutBlocklist{List: l.Blocklist}, entries)}
+	fetched.change = risk.Change{
+		Kind: "list",
+		Name: name,
+		Make: risk.Replacing(&statepb.PutBlocklist{List: l.Blocklist}, entries),
+	}
 	findings, err := f.risks.Assess(ctx, fetched.change)
 	fetched.risks = risk.Join(findings)
 	fetched.isHeldBack = isStrict && len(findings) > 0

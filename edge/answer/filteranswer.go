@@ -81,7 +81,8 @@ func (v *visit) addFilterHeaders() {
 	isPage := response.Status/100 != 3
 	for _, answer := range slices.Backward(v.answers) {
 		for _, field := range answer.Fields {
-			isOurs := isPrivate && slices.Contains(cachingFields, field.Name) || isPage && slices.Contains(pageFields, field.Name)
+			isOurs := isPrivate && slices.Contains(cachingFields, field.Name) ||
+				isPage && slices.Contains(pageFields, field.Name)
 			if !isOurs {
 				response.set(field.Name, field.Value)
 			}

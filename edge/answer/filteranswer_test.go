@@ -100,7 +100,10 @@ func TestFiltersGiveAnswers(t *testing.T) {
 			t.Errorf("%.40s: status %d, want %d with %q:\n%.600s", c.target, response.Status, c.status, c.has, all)
 		}
 	}
-	if got := s.get("/plain", "User-Agent: "+strings.Replace(iPhone, "Safari", "Mobile/15E148 Safari", 1)); got.Status != 403 {
+	if got := s.get(
+		"/plain",
+		"User-Agent: "+strings.Replace(iPhone, "Safari", "Mobile/15E148 Safari", 1),
+	); got.Status != 403 {
 		t.Errorf("Safari on iOS 17.4: status %d", got.Status)
 	}
 }

@@ -96,8 +96,8 @@ type module struct {
 
 	manifest   []byte // nil for none
 	manifestAt int
-	claim      int64 // of its ClaimSection; 0 for none
-	wantsCosts bool  // plans get their cost
+	claim      int64  // of its ClaimSection; 0 for none
+	wantsCosts bool   // plans get their cost
 	names      []byte // the name section's content, nil for none
 
 	effects      effect

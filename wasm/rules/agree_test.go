@@ -83,7 +83,15 @@ func newReference(t testing.TB) *reference {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if env, err = env.Extend(networks(), lowering(), queryValues(), clock("minute"), clock("hour"), clock("weekday"), clock("date")); err != nil {
+	if env, err = env.Extend(
+		networks(),
+		lowering(),
+		queryValues(),
+		clock("minute"),
+		clock("hour"),
+		clock("weekday"),
+		clock("date"),
+	); err != nil {
 		t.Fatal(err)
 	}
 	return &reference{env}

@@ -124,7 +124,12 @@ func (g *generator) answered(verdict abi.Verdict, rule *Rule) (abi.Verdict, erro
 		return 0, err
 	}
 	if len(answer.Add) > abi.MaxAdded {
-		return 0, g.source.errorAt(placeOf(rule.answer.addAt), "add is %d bytes long; the limit is %d", len(answer.Add), abi.MaxAdded)
+		return 0, g.source.errorAt(
+			placeOf(rule.answer.addAt),
+			"add is %d bytes long; the limit is %d",
+			len(answer.Add),
+			abi.MaxAdded,
+		)
 	}
 	if answer.Status == 0 && len(answer.Headers) == 0 && answer.Add == "" && !answer.App {
 		return verdict, nil

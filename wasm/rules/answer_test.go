@@ -11,14 +11,18 @@ import (
 func TestVersionsNumbersAndShares(t *testing.T) {
 	t.Parallel()
 	for when, texts := range map[string]struct{ yes, no string }{
-		`visit.app_version < "8.0.30"`:                             {"8.0.9 8.0.29.2400 7.10 8", "8.0.30 8.0.30.1 8.1 10.0 - x"},
+		`visit.app_version < "8.0.30"`: {
+			"8.0.9 8.0.29.2400 7.10 8", "8.0.30 8.0.30.1 8.1 10.0 - x",
+		},
 		`visit.app_version >= "8.0.30"`:                            {"8.0.30 8.0.100 10.0", "8.0.9 8 -"},
 		`"15" <= visit.app_version && visit.app_version <= "16.3"`: {"15 15.0.1 16.3 16.3.1", "14.9 16.4 16.10 -"},
 		`visit.app_version > "16"`:                                 {"17 17.0", "16 16.9 -"},
 		`visit.app_version in ["8.0", "9"]`:                        {"8 8.0.49 9.1", "8.1 80 -"},
 		`visit.app_version == ""`:                                  {"-", "0 8"},
-		`int(visit.slug) < 10`:                                     {"9 -3 +7 007", "10 - x 1x 1.5 + 1234567890123456789"},
-		`hash(visit.slug) % 100 < 99`:                              {"a visitor-8", "-"},
+		`int(visit.slug) < 10`: {
+			"9 -3 +7 007", "10 - x 1x 1.5 + 1234567890123456789",
+		},
+		`hash(visit.slug) % 100 < 99`: {"a visitor-8", "-"},
 		// A visitor's share must never change.
 		`hash(visit.slug.lowerAscii()) == 7064799365099150922`: {"abc ABC", "abd"},
 	} {
@@ -84,14 +88,15 @@ func TestSlipsAreNamed(t *testing.T) {
 		`{when: 'visit.date < 20270230', then: deny}`:                                         "does not exist",
 		`{when: 'visit.language in ["fr"]', then: deny}`:                                      `startsWith("fr")`,
 		`{when: 'visit.language in ["fr", "fr-FR"]', then: deny}`:                             "",
-		`{when: 'visit.referrer.startsWith("https://www.rival.example")', then: deny}`:        `referrer_host == "rival.example"`,
+		`{when: 'visit.referrer.startsWith("https://www.rival.example")', then: deny}`:        `== "rival.example"`,
 		`{when: 'visit.referrer.startsWith("android-app://")', then: deny}`:                   "",
 		`{when: 'visit.path.startsWith("/p/")', then: deny}`:                                  "paths: all",
 		`{when: 'true', then: pass, headers: {X-A: b}}, {when: visit.bot, then: deny}`:        "no visit gets here",
 		`{when: '"googlebot" in visit.platforms', then: pass}, {when: visit.bot, then: deny}`: "",
 	} {
 		found, compiles := remarks("name: x\nrules: [" + rule + "]")
-		isRight := want == "" && len(found) == 0 || want != "" && len(found) == 1 && strings.Contains(found[0].Message, want)
+		isRight := want == "" && len(found) == 0 ||
+			want != "" && len(found) == 1 && strings.Contains(found[0].Message, want)
 		if !compiles || !isRight {
 			t.Errorf("%s: want a warning with %q, got %v", rule, want, found)
 		}

@@ -90,7 +90,9 @@ func checkConditions(rs *RuleSet) ([]*checked, error) {
 	wrong := 0
 	for i := 0; i < len(rs.Rules) && wrong < maxErrors; i++ {
 		rule := &rs.Rules[i]
-		c := &checked{condition: &condition{source: rs.source, node: rule.when, text: []rune(rule.When), params: rs.Params}}
+		c := &checked{
+			condition: &condition{source: rs.source, node: rule.when, text: []rune(rule.When), params: rs.Params},
+		}
 		all = append(all, c)
 		if rule.isFaulty && rule.When == "" {
 			continue

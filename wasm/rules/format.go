@@ -20,7 +20,20 @@ var (
 	setOrder   = []string{"name", "fail", "paths", "params", "rules", "tests"}
 	paramOrder = []string{"type", "default", "required", "secret", "doc"}
 	ruleOrder  = []string{"name", "when", "then", "limit", "by", "to", "status", "add", "headers", "reason", "page"}
-	caseOrder  = []string{"name", "visit", "link", "params", "expect", "code", "reason", "page", "to", "status", "add", "headers"}
+	caseOrder  = []string{
+		"name",
+		"visit",
+		"link",
+		"params",
+		"expect",
+		"code",
+		"reason",
+		"page",
+		"to",
+		"status",
+		"add",
+		"headers",
+	}
 )
 
 // maxLine is the longest condition, in bytes, that is written on one line.

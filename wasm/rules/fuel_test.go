@@ -101,14 +101,21 @@ func checkFuel(t *testing.T, host *metered, c *choices) (share float64) {
 	for range 1 + c.n(4) {
 		when := pick(c, c.costly(), c.costly(), c.condition(3))
 		// The rules after one are only tried if it does not decide.
-		source += fmt.Sprintf("  - {then: %s, when: %q}\n", pick(c, "deny", "deny", "log"), "("+when+") == (visit.hour < 99)")
+		source += fmt.Sprintf(
+			"  - {then: %s, when: %q}\n",
+			pick(c, "deny", "deny", "log"),
+			"("+when+") == (visit.hour < 99)",
+		)
 	}
 	rs, err := rules.Parse([]byte(source))
 	if err != nil {
 		return 0
 	}
 	m, err := rules.Compile(rs, shipped)
-	if found := rules.Errors(err); len(found) == 1 && strings.Contains(found[0].Message, "more fuel") || err == nil && m.Excess != nil {
+	if found := rules.Errors(
+		err,
+	); len(found) == 1 && strings.Contains(found[0].Message, "more fuel") ||
+		err == nil && m.Excess != nil {
 		return 0
 	}
 	if err != nil {

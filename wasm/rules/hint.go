@@ -80,7 +80,10 @@ func (c *condition) otherLanguage() error {
 				return c.errorAt(start, "a range has two ends: write 8 <= visit.hour && visit.hour <= 20")
 			}
 			if unicode.IsDigit(r) && bareVersion.MatchString(string(c.text[start:])) {
-				return c.errorAt(start, `a version or an address is written in quotation marks, as in visit.app_version < "8.0.30"`)
+				return c.errorAt(
+					start,
+					`a version or an address is written in quotation marks, as in visit.app_version < "8.0.30"`,
+				)
 			}
 			if word == "in" && strings.HasPrefix(strings.TrimLeft(string(c.text[i+1:]), " "), "(") {
 				return c.errorAt(start, "a list needs square brackets: write in [ ], not in ( )")
@@ -130,7 +133,7 @@ var instead = map[string]string{
 	"request":    "the facts of a visit begin with visit., such as visit.path",
 	"tablet":     `write visit.device == "tablet"`,
 	"desktop":    `write visit.device == "desktop"`,
-	"version":    `write visit.app_version, visit.os_version or visit.browser_version, as in visit.app_version < "8.0.30"`,
+	"version":    "write visit.app_version, visit.os_version or visit.browser_version, as in visit.app_version < \"8.0.30\"",
 	"continent":  "write visit.country or visit.region",
 	"network":    `write visit.ip in lists.NAME, or inCIDR(visit.ip, "192.0.2.0/24")`,
 	"zone":       `times are in the domain's zone; write hour(visit.time, "Asia/Shanghai") for another zone`,
@@ -142,13 +145,52 @@ var instead = map[string]string{
 
 // synonyms maps other spellings to the keys of instead.
 var synonyms = map[string]string{
-	"header": "headers", "useragent": "ua", "userAgent": "ua", "agent": "ua", "cookie": "cookies", "uri": "url", "scheme": "url", "port": "url",
-	"operating_system": "system", "dayOfWeek": "day", "timestamp": "now", "remote_addr": "address", "ip_address": "address",
-	"req": "request", "http": "request", "is_tablet": "tablet", "isTablet": "tablet", "is_desktop": "desktop", "isDesktop": "desktop",
-	"geo": "continent", "location": "continent", "asn": "network", "isp": "network", "timezone": "zone", "time_zone": "zone", "tz": "zone",
-	"clicks": "visits", "count": "visits", "hits": "visits", "quota": "visits", "hash_fragment": "fragment", "anchor": "fragment", "tls": "protocol", "https": "protocol",
-	"link.slug": "link", "link.url": "link", "link.host": "link", "link.domain": "link", "link.path": "link",
-	"isMobile": "is_mobile", "app_major": "version", "os_minor": "version", "browser_minor": "version", "hostname": "domain", "params": "parameters", "query_params": "args",
+	"header":           "headers",
+	"useragent":        "ua",
+	"userAgent":        "ua",
+	"agent":            "ua",
+	"cookie":           "cookies",
+	"uri":              "url",
+	"scheme":           "url",
+	"port":             "url",
+	"operating_system": "system",
+	"dayOfWeek":        "day",
+	"timestamp":        "now",
+	"remote_addr":      "address",
+	"ip_address":       "address",
+	"req":              "request",
+	"http":             "request",
+	"is_tablet":        "tablet",
+	"isTablet":         "tablet",
+	"is_desktop":       "desktop",
+	"isDesktop":        "desktop",
+	"geo":              "continent",
+	"location":         "continent",
+	"asn":              "network",
+	"isp":              "network",
+	"timezone":         "zone",
+	"time_zone":        "zone",
+	"tz":               "zone",
+	"clicks":           "visits",
+	"count":            "visits",
+	"hits":             "visits",
+	"quota":            "visits",
+	"hash_fragment":    "fragment",
+	"anchor":           "fragment",
+	"tls":              "protocol",
+	"https":            "protocol",
+	"link.slug":        "link",
+	"link.url":         "link",
+	"link.host":        "link",
+	"link.domain":      "link",
+	"link.path":        "link",
+	"isMobile":         "is_mobile",
+	"app_major":        "version",
+	"os_minor":         "version",
+	"browser_minor":    "version",
+	"hostname":         "domain",
+	"params":           "parameters",
+	"query_params":     "args",
 }
 
 // insteadOf returns what to write for a fact that does not exist, or "".

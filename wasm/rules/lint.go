@@ -162,8 +162,13 @@ func (n *linter) both(e ast.Expr, left, right map[string]domain) map[string]doma
 	}
 	for _, sides := range [][2]map[string]domain{{left, right}, {right, left}} {
 		apps := slices.Concat(sides[0]["visit.platform"].words, sides[0]["app"].words)
-		if _, version := sides[1]["visit.browser_major"]; version && len(apps) > 0 && !slices.Contains(appBrowsers, apps[0]) {
-			n.warn(e, `visit.browser_major is the version of the browser inside %s; for the app's own, write visit.app_version < "8.0.30"`, apps[0])
+		if _, version := sides[1]["visit.browser_major"]; version && len(apps) > 0 &&
+			!slices.Contains(appBrowsers, apps[0]) {
+			n.warn(
+				e,
+				"visit.browser_major is the version of the browser inside %s; for the app's own, write visit.app_version < \"8.0.30\"",
+				apps[0],
+			)
 		}
 	}
 	return joined

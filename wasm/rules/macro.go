@@ -78,7 +78,10 @@ func instant(eh parser.ExprHelper, _ ast.Expr, args []ast.Expr) (ast.Expr, *cel.
 	}
 	text, ok := args[0].AsLiteral().(types.String)
 	at, err := time.Parse(time.RFC3339, string(text))
-	if parsing, isParsing := errors.AsType[*time.ParseError](err); isParsing && strings.Contains(parsing.Message, "out of range") {
+	if parsing, isParsing := errors.AsType[*time.ParseError](
+		err,
+	); isParsing &&
+		strings.Contains(parsing.Message, "out of range") {
 		return nil, eh.NewError(args[0].ID(), fmt.Sprintf("%s does not exist%s", quote(string(text)), parsing.Message))
 	}
 	if !ok || err != nil || at.Nanosecond() != 0 {

@@ -41,7 +41,9 @@ func TestBudgetContainsAfterFalseStarts(t *testing.T) {
 		for range 60_000 {
 			text, part := strings.Repeat("aA", 40)+repetitive(random, 150), repetitive(random, 25)
 			want := strings.Contains(folds[0](text), folds[1](part))
-			got := g.run(t, &abi.Visit{Facts: abi.KnownFacts, Path: []byte(text), Slug: []byte(part)}).Action() == abi.Deny
+			got := g.run(t, &abi.Visit{Facts: abi.KnownFacts, Path: []byte(text), Slug: []byte(part)}).
+				Action() ==
+				abi.Deny
 			if got != want {
 				t.Fatalf("%s is %t for %q and %q", when, got, text, part)
 			}
@@ -62,7 +64,11 @@ func searchCondition(random *rand.Rand, depth int) string {
 		return fmt.Sprintf("%s.contains(%s)", text, strconv.Quote(repetitive(random, 14)))
 	}
 	left, right := searchCondition(random, depth-1), searchCondition(random, depth-1)
-	return fmt.Sprintf([]string{"(%s || %s)", "(%s || %s)", "(!%s && !%s)", "(%s && %s)", "(!%s || %s)"}[random.IntN(5)], left, right)
+	return fmt.Sprintf(
+		[]string{"(%s || %s)", "(%s || %s)", "(!%s && !%s)", "(%s && %s)", "(!%s || %s)"}[random.IntN(5)],
+		left,
+		right,
+	)
 }
 
 // Many searches in one text, however they are joined, agree with cel-go.
@@ -82,7 +88,12 @@ func TestBudgetSearchesAgreeWithCEL(t *testing.T) {
 		for i, when := range whens {
 			program := r.program(t, when)
 			for range 10 {
-				v := &abi.Visit{Facts: abi.KnownFacts, ASN: uint32(i), Slug: []byte(repetitive(random, 200)), Host: []byte(repetitive(random, 9))}
+				v := &abi.Visit{
+					Facts: abi.KnownFacts,
+					ASN:   uint32(i),
+					Slug:  []byte(repetitive(random, 200)),
+					Host:  []byte(repetitive(random, 9)),
+				}
 				want, _ := r.holds(program, v, nil)
 				if got := g.run(t, v).Action() == abi.Deny; got != want {
 					t.Fatalf("%s is %t for %q and %q", when, got, v.Slug, v.Host)

@@ -56,7 +56,10 @@ func (n *linter) endless(condition ast.Expr) {
 			}
 		}
 		if begins && !ends {
-			n.warn(alternative, `this refuses visitors from then on for ever; add an end, such as && visit.time < timestamp("…"), or status: 410 if there is none`)
+			n.warn(
+				alternative,
+				"this refuses visitors from then on for ever; add an end, such as && visit.time < timestamp(\"…\"), or status: 410 if there is none",
+			)
 		}
 	}
 }
@@ -133,7 +136,10 @@ func pathBeginning(function string, operand ast.Expr) string {
 	text := string(literal)
 	if function == "matches" {
 		text = ""
-		if expression, err := regexp.Compile(strings.TrimPrefix(string(literal), "^")); err == nil && strings.HasPrefix(string(literal), "^") {
+		if expression, err := regexp.Compile(
+			strings.TrimPrefix(string(literal), "^"),
+		); err == nil &&
+			strings.HasPrefix(string(literal), "^") {
 			text, _ = expression.LiteralPrefix()
 		}
 	}

@@ -101,7 +101,10 @@ func (g *generator) group(number int) (string, error) {
 		return "", fmt.Errorf("several patterns in the condition have the group {%d}; write one rule for each, or (?:…) for groups that the URL does not need", number)
 	}
 	if len(having) == 0 {
-		return "", fmt.Errorf(`{%d} is a group of a pattern in the condition, as in visit.path.matches("^/docs/(.*)"); the condition has no such group`, number)
+		return "", fmt.Errorf(
+			"{%d} is a group of a pattern in the condition, as in visit.path.matches(\"^/docs/(.*)\"); the condition has no such group",
+			number,
+		)
 	}
 	at := slices.Index(g.patterns, having[0])
 	if at < 0 && len(g.patterns) == abi.MaxPatterns {

@@ -48,7 +48,11 @@ func (g *generator) compareVersions(operator string, a, b value) (code, error) {
 		a, b, operator = b, a, mirrored[operator]
 	}
 	if text, isLiteral := b.literalText(); isLiteral && (!versionForm.MatchString(text) || len(text) > maxVersion) {
-		return nil, g.errorf(b.expr, `%s is not a version; write numbers with dots between them, such as "8.0.30", or "8" for every 8.x`, quote(text))
+		return nil, g.errorf(
+			b.expr,
+			`%s is not a version; write numbers with dots between them, such as "8.0.30", or "8" for every 8.x`,
+			quote(text),
+		)
 	}
 	result, err := g.textCall(helperVersion, a, b)
 	var c code

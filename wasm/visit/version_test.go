@@ -45,7 +45,10 @@ func TestFullVersions(t *testing.T) {
 	}
 	t.Logf("apps without a version: %v", without)
 	for _, name := range without {
-		if slices.Contains([]string{"wechat", "qq", "alipay", "dingtalk", "instagram"}, strings.TrimSuffix(strings.TrimSuffix(name, "-ios"), "-android")) {
+		if slices.Contains(
+			[]string{"wechat", "qq", "alipay", "dingtalk", "instagram"},
+			strings.TrimSuffix(strings.TrimSuffix(name, "-ios"), "-android"),
+		) {
 			t.Errorf("%s has no version", name)
 		}
 	}

@@ -264,7 +264,13 @@ func TestTranslatesAll(t *testing.T) {
 				text = "the file " + text
 			}
 			if isIn(folder, rules) {
-				if text = hint.ReplaceAllString(text, "$1"); slices.Contains([]string{"{}", "{}: {}", "to: {}", "params: {}"}, text) {
+				if text = hint.ReplaceAllString(
+					text,
+					"$1",
+				); slices.Contains(
+					[]string{"{}", "{}: {}", "to: {}", "params: {}"},
+					text,
+				) {
 					continue // another message
 				}
 			}
@@ -286,7 +292,10 @@ func TestTranslatesAll(t *testing.T) {
 }
 
 // unseen are fields of requests whose values the console chooses, or that only programs send.
-var unseen = strings.Fields(`always can_mail error failures former_topics location message log strict all android another answers as_of batch burst canary care cared chain choices code codes confirm cookies counted counts credential
+var unseen = strings.Fields(
+	`always can_mail error failures former_topics location message log strict
+	all android another answers as_of batch burst canary care cared chain
+	choices code codes confirm cookies counted counts credential
 	dark default default_status delete dry_run en due edges expires_in fallback fields file find_or_create fixed forward format from_groups headers hour id ios ip keep kind kit kits language lasts level light links
 	live logo margin match max_change max_failures min_visits month move new_page none only own package params pass passkey path paused percent person prefix q query
 	recent referrer remove requested_with retired robots_txt role scopes set since skipped source sources sticky style targets token trust_addresses type user_agent click release take node ttl time terms_agreed directory directory_ca email no_alias voters bytes records challenge console ids value version visit when when_unsure zh`)

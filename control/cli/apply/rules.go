@@ -30,7 +30,10 @@ func ReadRules(roots []string) (*filters.Declared, error) {
 		switch thing.kind.name {
 		case filterKind.name:
 			if !filters.IsModule(thing.source) {
-				found.RuleSets = append(found.RuleSets, filters.DeclaredRuleSet{File: thing.place, Source: thing.source})
+				found.RuleSets = append(
+					found.RuleSets,
+					filters.DeclaredRuleSet{File: thing.place, Source: thing.source},
+				)
 			}
 		case listKind.name:
 			kind, _ := thing.fields["kind"].(string)

@@ -237,7 +237,12 @@ func (a *applying) putInForce(ctx context.Context, c *change) error {
 func pushOf(c *change, query url.Values) client.Call {
 	query.Set("forecast", "0")
 	source := c.declared.source
-	return client.Call{Method: http.MethodPost, Path: c.declared.path(), Query: query, Body: client.Bytes(source, filters.MediaType(source))}
+	return client.Call{
+		Method: http.MethodPost,
+		Path:   c.declared.path(),
+		Query:  query,
+		Body:   client.Bytes(source, filters.MediaType(source)),
+	}
 }
 
 // chainPath is the chain's path in the API.

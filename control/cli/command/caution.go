@@ -121,8 +121,12 @@ func (g *Caution) ask(c *Line, name string, risks []string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	warnOf(c, name, risks)
-	_, _ = fmt.Fprintf(c.Stderr, "type %s to go ahead: ", output.Printable(name)) // There is nowhere to report an error.
-	typed, _ := bufio.NewReader(io.LimitReader(c.Stdin, 1<<10)).ReadString('\n')  // What is incomplete is not the name.
+	_, _ = fmt.Fprintf(
+		c.Stderr,
+		"type %s to go ahead: ",
+		output.Printable(name),
+	) // There is nowhere to report an error.
+	typed, _ := bufio.NewReader(io.LimitReader(c.Stdin, 1<<10)).ReadString('\n') // What is incomplete is not the name.
 	if strings.TrimSpace(typed) != name {
 		return false
 	}

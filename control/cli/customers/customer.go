@@ -76,7 +76,15 @@ func tiersCommand(c *command.Line, domain *string) *cobra.Command {
 			c.Say("%s of %s in the last 60 days were by known customers; the rest were anonymous.", output.Grouped(all.KnownVisits), output.Count(all.Visits, "visit"))
 			var rows [][]string
 			for _, t := range all.Tiers {
-				rows = append(rows, []string{t.Tier, output.Grouped(t.Customers), sales.FormatMoney(t.Value, all.Currency), fmt.Sprintf("+%d -%d", t.Came, t.Went)})
+				rows = append(
+					rows,
+					[]string{
+						t.Tier,
+						output.Grouped(t.Customers),
+						sales.FormatMoney(t.Value, all.Currency),
+						fmt.Sprintf("+%d -%d", t.Came, t.Went),
+					},
+				)
 			}
 			return c.Table("TIER", "CUSTOMERS", "12-MONTH VALUE", "THIS MONTH").Write(rows)
 		},

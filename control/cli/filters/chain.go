@@ -39,7 +39,13 @@ keeps its value.`,
 			if cmd.Flags().Changed("set") || len(given) > 0 {
 				show = func(ctx context.Context) (*client.Chain, *client.Response, error) {
 					body := client.ChainFields{Filters: usage.Words(set), Params: paramsOf(given)}
-					return changeChain(ctx, c, &caution, client.PutChainRequest{Change: w.Change(), Body: body}, !cmd.Flags().Changed("set"))
+					return changeChain(
+						ctx,
+						c,
+						&caution,
+						client.PutChainRequest{Change: w.Change(), Body: body},
+						!cmd.Flags().Changed("set"),
+					)
 				}
 			}
 			chain, got, err := show(cmd.Context())

@@ -38,9 +38,10 @@ func guardCommand(c *command.Line) *cobra.Command {
 	var isStrict bool
 	cmd := &cobra.Command{
 		Use: "guard", Short: "Show or set whether risky changes must always be confirmed", Args: usage.Args(),
-		Long: `Show or set what happens when a script changes filters, lists, platforms, the chain or a domain's filters so that
-more than a fifth of people would be refused, diverted or meet a broken filter. By default the change is made, with a
-warning and the event rules.risky_change. With --strict it is refused until it is confirmed with --yes.`,
+		Long: `Show or set what happens when a script changes filters, lists, platforms, the chain or a
+domain's filters so that more than a fifth of people would be refused, diverted or meet a broken filter. By default
+the change is made, with a warning and the event rules.risky_change. With --strict it is refused until it is
+confirmed with --yes.`,
 		Example:           "  suodi filter guard\n  suodi filter guard --strict\n  suodi filter guard --strict=false",
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error {

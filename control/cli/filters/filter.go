@@ -72,10 +72,27 @@ More conditions:
 AI agents are the platforms ai-training, ai-search and ai-assistant. A crawler can be
 refused, but otherwise gets what people get.`))
 	cmd.AddCommand(
-		newCommand(c), buildCommand(c), fmtCommand(c), testCommand(c, readDeclared), runCommand(c), tryCommand(c),
-		pushCommand(c), promoteCommand(c), rollbackCommand(c), deleteCommand(c),
-		listCommand(c), showCommand(c), statusCommand(c), historyCommand(c), versionsCommand(c), diffCommand(c), sourceCommand(c),
-		chainCommand(c), guardCommand(c),
+		newCommand(c),
+		buildCommand(c),
+		fmtCommand(c),
+		testCommand(c, readDeclared),
+		runCommand(c),
+		tryCommand(c),
+		pushCommand(c),
+		promoteCommand(c),
+		rollbackCommand(c),
+		deleteCommand(c),
+		listCommand(
+			c,
+		),
+		showCommand(c),
+		statusCommand(c),
+		historyCommand(c),
+		versionsCommand(c),
+		diffCommand(c),
+		sourceCommand(c),
+		chainCommand(c),
+		guardCommand(c),
 	)
 	return cmd
 }

@@ -99,7 +99,12 @@ func lineAndColumn(place string) (line, column int) {
 	return line, column
 }
 
-func (r *folderReport) test(ctx context.Context, file DeclaredRuleSet, known *visit.Catalog, lists map[string]list.Kind) {
+func (r *folderReport) test(
+	ctx context.Context,
+	file DeclaredRuleSet,
+	known *visit.Catalog,
+	lists map[string]list.Kind,
+) {
 	var failures []rules.Failure
 	set, err := rollout.Compile(file.Source, known)
 	if err == nil {
@@ -134,7 +139,10 @@ func warningsOnLists(source []byte, set *rollout.RuleSet, lists map[string]list.
 			message = staging.Misfit(ask, kind)
 		}
 		if message != "" {
-			warnings = append(warnings, client.FieldError{Location: "body:" + staging.PlaceOfList(source, ask.List), Message: message})
+			warnings = append(
+				warnings,
+				client.FieldError{Location: "body:" + staging.PlaceOfList(source, ask.List), Message: message},
+			)
 		}
 	}
 	return warnings
@@ -143,7 +151,10 @@ func warningsOnLists(source []byte, set *rollout.RuleSet, lists map[string]list.
 func (r *folderReport) add(file, level string, details []client.FieldError) {
 	for _, detail := range details {
 		line, column := lineAndColumn(strings.TrimPrefix(detail.Location, "body:"))
-		r.Remarks = append(r.Remarks, remark{File: file, Line: line, Column: column, Level: level, Message: detail.Message})
+		r.Remarks = append(
+			r.Remarks,
+			remark{File: file, Line: line, Column: column, Level: level, Message: detail.Message},
+		)
 	}
 }
 

@@ -45,13 +45,18 @@ lists them.
 				return err
 			}
 			request := client.PromoteFilterRequest{Name: args[0], Change: f.Change(), Body: body}
-			moved, got, err := command.Guarded(c, &f.caution, args[0], func(guard command.Guard) (*client.Filter, *client.Response, error) {
-				request.Strict = guard.Strict
-				if guard.Confirm != "" {
-					request.Body.Confirm = &guard.Confirm
-				}
-				return command.Ask(cmd.Context(), c, (*client.Client).PromoteFilter, request)
-			})
+			moved, got, err := command.Guarded(
+				c,
+				&f.caution,
+				args[0],
+				func(guard command.Guard) (*client.Filter, *client.Response, error) {
+					request.Strict = guard.Strict
+					if guard.Confirm != "" {
+						request.Body.Confirm = &guard.Confirm
+					}
+					return command.Ask(cmd.Context(), c, (*client.Client).PromoteFilter, request)
+				},
+			)
 			return printMoved(c)(moved, got, withForecast(c, err, false))
 		},
 	}
@@ -128,10 +133,15 @@ If a canary was halted, the first rollback only says so, and leaves the active v
 		ValidArgsFunction: c.CompleteFilters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			request := client.RollbackFilterRequest{Name: args[0], Change: w.Change()}
-			moved, got, err := command.Guarded(c, &caution, args[0], func(guard command.Guard) (*client.Filter, *client.Response, error) {
-				request.Strict, request.Confirm = guard.Strict, guard.Confirm
-				return command.Ask(cmd.Context(), c, (*client.Client).RollbackFilter, request)
-			})
+			moved, got, err := command.Guarded(
+				c,
+				&caution,
+				args[0],
+				func(guard command.Guard) (*client.Filter, *client.Response, error) {
+					request.Strict, request.Confirm = guard.Strict, guard.Confirm
+					return command.Ask(cmd.Context(), c, (*client.Client).RollbackFilter, request)
+				},
+			)
 			if err == nil && moved.Halted != nil && !c.JSON {
 				c.Say("%s: %s", moved.Name, output.Printable(moved.Note))
 			}

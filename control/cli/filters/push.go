@@ -102,7 +102,13 @@ func (f *pushFlags) request(cmd *cobra.Command) (client.PushFilterRequest, error
 	return request, err
 }
 
-func pushFilter(c *command.Line, cmd *cobra.Command, file string, request client.PushFilterRequest, caution *command.Caution) error {
+func pushFilter(
+	c *command.Line,
+	cmd *cobra.Command,
+	file string,
+	request client.PushFilterRequest,
+	caution *command.Caution,
+) error {
 	source, err := readSource(c, file)
 	if err != nil {
 		return err
@@ -117,16 +123,22 @@ func pushFilter(c *command.Line, cmd *cobra.Command, file string, request client
 	if err != nil {
 		return err
 	}
-	f, got, err := command.Guarded(c, caution, request.Name, func(guard command.Guard) (*client.Filter, *client.Response, error) {
-		request.Confirm = guard.Confirm
-		request.Strict = caution.Strict || guard.Strict && request.Promote != "" // Nobody is asked about a staged version.
-		bar := c.Progress("pushing "+request.Name, len(source))
-		defer bar.End()
-		request.Body = client.Bytes(source, MediaType(source))
-		request.Body.Reader = &output.Reader{Reader: bytes.NewReader(source), Tell: bar.Show}
-		f, got, err := s.PushFilter(cmd.Context(), request)
-		return f, got, s.Explain(err)
-	})
+	f, got, err := command.Guarded(
+		c,
+		caution,
+		request.Name,
+		func(guard command.Guard) (*client.Filter, *client.Response, error) {
+			request.Confirm = guard.Confirm
+			request.Strict = caution.Strict ||
+				guard.Strict && request.Promote != "" // Nobody is asked about a staged version.
+			bar := c.Progress("pushing "+request.Name, len(source))
+			defer bar.End()
+			request.Body = client.Bytes(source, MediaType(source))
+			request.Body.Reader = &output.Reader{Reader: bytes.NewReader(source), Tell: bar.Show}
+			f, got, err := s.PushFilter(cmd.Context(), request)
+			return f, got, s.Explain(err)
+		},
+	)
 	if p := (*client.Problem)(nil); errors.As(err, &p) && p.Status == http.StatusUnprocessableEntity && IsMistake(p) {
 		return command.Refuse(p, DescribeMistakes(p, file))
 	}

@@ -85,7 +85,12 @@ func fieldErrors(mistakes []*rules.Error) (fields []client.FieldError) {
 func warn(c *command.Line, file string, warnings []client.FieldError) {
 	for _, w := range warnings {
 		if w.Location != command.AboutVisits { // Those have been shown with the change.
-			c.Say("%s:%s: warning: %s", nameFile(file), strings.TrimPrefix(w.Location, "body:"), output.Printable(w.Message))
+			c.Say(
+				"%s:%s: warning: %s",
+				nameFile(file),
+				strings.TrimPrefix(w.Location, "body:"),
+				output.Printable(w.Message),
+			)
 		}
 	}
 }

@@ -46,9 +46,9 @@ func tryCommand(c *command.Line) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "try FILE --log ACCESS.LOG", Short: "Run an access log through the active version and a new one, and show what changes",
 		Args: usage.Args("the file with the rule set or module"),
-		Long: `Run the requests of an access log through the filter's active version and the one in FILE, with the code that edges
-run and at each line's own time. This shows how many answers change, by rule, app and link, what each rule costs, and
-which facts the log lacks. Nothing is pushed, and the log stays on this machine.
+		Long: `Run the requests of an access log through the filter's active version and the one in FILE,
+with the code that edges run and at each line's own time. This shows how many answers change, by rule, app and link,
+what each rule costs, and which facts the log lacks. Nothing is pushed, and the log stays on this machine.
 
 The log is an edge's own, or one of nginx or Apache in the combined format. It may be gzipped, and of any size. The
 active version, its parameters, and platforms, lists and time zones come from the cluster. With --against, no control
@@ -183,7 +183,11 @@ type versionLoader struct {
 	fromCluster bool
 }
 
-func (l *versionLoader) load(ctx context.Context, file string, source, params []byte) (version replay.Version, err error) {
+func (l *versionLoader) load(
+	ctx context.Context,
+	file string,
+	source, params []byte,
+) (version replay.Version, err error) {
 	version.Module = source
 	if !IsModule(source) {
 		if version.Rules, err = rollout.Compile(source, l.config.Platforms); err != nil {

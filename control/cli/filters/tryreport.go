@@ -15,7 +15,12 @@ func printReplay(c *command.Line, report *replay.Report) error {
 	requests := output.Count(report.Lines, "request")
 	answer := "none of " + requests
 	if report.Changed > 0 {
-		answer = fmt.Sprintf("%s of %s (%s)", output.Grouped(report.Changed), requests, output.Share(report.Changed, report.Lines))
+		answer = fmt.Sprintf(
+			"%s of %s (%s)",
+			output.Grouped(report.Changed),
+			requests,
+			output.Share(report.Changed, report.Lines),
+		)
 	}
 	if _, err := fmt.Fprintf(c.Stdout, "%s would be answered differently\n\n", answer); err != nil {
 		return err
@@ -48,7 +53,7 @@ func printTable(c *command.Line, rows [][]string, head ...string) error {
 	return c.Table(head...).Write(rows)
 }
 
-func listCounts(counts []replay.ReplayCount) string {
+func listCounts(counts []replay.ChangeCount) string {
 	items := make([]string, len(counts))
 	for i, count := range counts {
 		items[i] = output.Shorten(output.Printable(count.Name), output.URLWidth) + " " + output.Grouped(count.Lines)
@@ -84,7 +89,13 @@ func ruleRows(report *replay.Report) (rows [][]string) {
 			fuel = output.Grouped(*rule.Fuel)
 		}
 		rows = append(rows, []string{
-			output.NumberOrDash(rule.Line), output.Grouped(rule.Decided), output.Grouped(rule.Changed), fuel, output.Printable(rule.Name),
+			output.NumberOrDash(
+				rule.Line,
+			),
+			output.Grouped(rule.Decided),
+			output.Grouped(rule.Changed),
+			fuel,
+			output.Printable(rule.Name),
 		})
 	}
 	return rows
@@ -93,7 +104,17 @@ func ruleRows(report *replay.Report) (rows [][]string) {
 func exampleRows(report *replay.Report) (rows [][]string) {
 	short := func(text string) string { return output.Shorten(output.Printable(text), output.URLWidth) }
 	for _, e := range report.Examples {
-		rows = append(rows, []string{strconv.Itoa(e.Line), short(e.Link), e.Platform, short(e.Before), short(e.After), short(e.UserAgent)})
+		rows = append(
+			rows,
+			[]string{
+				strconv.Itoa(e.Line),
+				short(e.Link),
+				e.Platform,
+				short(e.Before),
+				short(e.After),
+				short(e.UserAgent),
+			},
+		)
 	}
 	return rows
 }

@@ -68,18 +68,30 @@ skipped. The name can contain lower-case letters, digits and _; rules refer to t
 					return err
 				}
 			}
-			saved, got, err := command.Guarded(c, &caution, args[0], func(guard command.Guard) (*client.SavedList, *client.Response, error) {
-				r.Name, r.Body = args[0], client.Bytes(text, "text/plain")
-				r.Strict, r.Confirm = guard.Strict, guard.Confirm
-				return command.Ask(cmd.Context(), c, (*client.Client).PutList, r)
-			})
+			saved, got, err := command.Guarded(
+				c,
+				&caution,
+				args[0],
+				func(guard command.Guard) (*client.SavedList, *client.Response, error) {
+					r.Name, r.Body = args[0], client.Bytes(text, "text/plain")
+					r.Strict, r.Confirm = guard.Strict, guard.Confirm
+					return command.Ask(cmd.Context(), c, (*client.Client).PutList, r)
+				},
+			)
 			return say(c, saved, got, err)
 		},
 	}
 	cmd.Flags().StringVar(&r.Kind, "kind", "", "`kind` of entries: hosts (with their subdomains), networks, words, slugs or parts (default: the list's current kind, or detected from the lines)")
 	cmd.Flags().StringVar(&r.URL, "url", "", "`URL` to fetch the list from regularly; it can be on the nodes' private network")
 	cmd.Flags().IntVar(&r.Minutes, "minutes", 60, "fetch the list every `n` minutes")
-	usage.Complete(cmd, "kind", cobra.FixedCompletions([]string{"hosts", "networks", "words", "slugs", "parts"}, cobra.ShellCompDirectiveNoFileComp))
+	usage.Complete(
+		cmd,
+		"kind",
+		cobra.FixedCompletions(
+			[]string{"hosts", "networks", "words", "slugs", "parts"},
+			cobra.ShellCompDirectiveNoFileComp,
+		),
+	)
 	usage.Complete(cmd, "url", cobra.NoFileCompletions)
 	usage.Complete(cmd, "minutes", cobra.NoFileCompletions)
 	caution.Register(cmd, "the list's `name`")
@@ -112,10 +124,20 @@ func editCommand(c *command.Line, use, short, example string, body func([]string
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			saved, got, err := command.Guarded(c, &caution, args[0], func(guard command.Guard) (*client.SavedList, *client.Response, error) {
-				edit := client.EditListRequest{Name: args[0], Body: body(args[1:]), Strict: guard.Strict, Confirm: guard.Confirm}
-				return command.Ask(cmd.Context(), c, (*client.Client).EditList, edit)
-			})
+			saved, got, err := command.Guarded(
+				c,
+				&caution,
+				args[0],
+				func(guard command.Guard) (*client.SavedList, *client.Response, error) {
+					edit := client.EditListRequest{
+						Name:    args[0],
+						Body:    body(args[1:]),
+						Strict:  guard.Strict,
+						Confirm: guard.Confirm,
+					}
+					return command.Ask(cmd.Context(), c, (*client.Client).EditList, edit)
+				},
+			)
 			return say(c, saved, got, err)
 		},
 	}
@@ -173,10 +195,15 @@ func undoCommand(c *command.Line) *cobra.Command {
 		Use: "undo NAME", Short: "Undo the last change to a list, or several changes", Args: usage.Args("the list's name"), ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Name = args[0]
-			saved, got, err := command.Guarded(c, &caution, r.Name, func(guard command.Guard) (*client.SavedList, *client.Response, error) {
-				r.Strict, r.Confirm = guard.Strict, guard.Confirm
-				return command.Ask(cmd.Context(), c, (*client.Client).UndoList, r)
-			})
+			saved, got, err := command.Guarded(
+				c,
+				&caution,
+				r.Name,
+				func(guard command.Guard) (*client.SavedList, *client.Response, error) {
+					r.Strict, r.Confirm = guard.Strict, guard.Confirm
+					return command.Ask(cmd.Context(), c, (*client.Client).UndoList, r)
+				},
+			)
 			return say(c, saved, got, err)
 		},
 	}

@@ -52,9 +52,23 @@ If --match is given more than once, one match is enough. Case matters.`,
 			case err == nil && existing["retired"] != true:
 				return fmt.Errorf("the platform %s already exists; change it with `suodi apply`, or run `suodi platform retire %s` first", args[0], args[0])
 			}
-			return putPlatform(cmd.Context(), c, caution, args[0], client.Call{Change: w.Change(), IfMatch: etag, Body: map[string]any{
-				"zh": cmp.Or(zh, en), "en": cmp.Or(en, zh), "kind": kind, "order": order, "match": ways, "packages": usage.Words(packages),
-			}})
+			return putPlatform(
+				cmd.Context(),
+				c,
+				caution,
+				args[0],
+				client.Call{Change: w.Change(), IfMatch: etag, Body: map[string]any{
+					"zh": cmp.Or(
+						zh,
+						en,
+					),
+					"en":       cmp.Or(en, zh),
+					"kind":     kind,
+					"order":    order,
+					"match":    ways,
+					"packages": usage.Words(packages),
+				}},
+			)
 		},
 	}
 	flags := cmd.Flags()
@@ -106,7 +120,13 @@ func retireCommand(c *command.Line) *cobra.Command {
 				return s.Explain(err)
 			}
 			fields["retired"] = true
-			return putPlatform(cmd.Context(), c, caution, args[0], client.Call{Change: w.Change(), IfMatch: etag, Body: fields})
+			return putPlatform(
+				cmd.Context(),
+				c,
+				caution,
+				args[0],
+				client.Call{Change: w.Change(), IfMatch: etag, Body: fields},
+			)
 		},
 	}
 	w.Register(cmd)

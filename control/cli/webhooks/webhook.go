@@ -104,7 +104,25 @@ func setCommand(c *command.Line, webhooks command.Objects[client.Webhook]) *cobr
 	}, func(w *client.Webhook) string {
 		return fmt.Sprintf("webhook %s receives %s", w.Name, strings.Join(w.Events, ", "))
 	})
-	kinds := []string{"link.created", "link.updated", "link.banned", "link.expired", "link.deleted", "link.restored", "link.quota_reached", "link.dead", "link.first_click", "live.due", "live.unreachable", "week.today", "campaign.report", "campaign.off_course", "app_silent", "rules.risky_change", "clicks"}
+	kinds := []string{
+		"link.created",
+		"link.updated",
+		"link.banned",
+		"link.expired",
+		"link.deleted",
+		"link.restored",
+		"link.quota_reached",
+		"link.dead",
+		"link.first_click",
+		"live.due",
+		"live.unreachable",
+		"week.today",
+		"campaign.report",
+		"campaign.off_course",
+		"app_silent",
+		"rules.risky_change",
+		"clicks",
+	}
 	formats := []string{"generic", "wecom", "dingtalk", "feishu", "slack", "mail"}
 	cmd.Flags().StringArrayVar(&events, "event", nil, "`type` of event to deliver; can be repeated: "+strings.Join(kinds, ", ")+"; default: all except clicks, which are sent once a second; none: only the reports of campaigns that choose it")
 	cmd.Flags().StringVar(&format, "format", "generic", "message `format`: "+strings.Join(formats, ", "))

@@ -37,12 +37,7 @@ func sums(random *rand.Rand, domain string, day clicks.Day, lastHour int, links 
 			if click.Hour > lastHour {
 				continue
 			}
-			for _, subject := range click.AppendSubjects(nil, link.Domain(domain)) {
-				if all[subject] == nil {
-					all[subject] = &clicks.Sum{Head: clicks.Head{Day: day, Subject: subject}}
-				}
-				all[subject].Count(&click)
-			}
+			addToSums(all, domain, day, &click)
 			addRow(rows, domain, &click)
 			if count++; count%blockRows == 0 {
 				end()
@@ -55,6 +50,15 @@ func sums(random *rand.Rand, domain string, day clicks.Day, lastHour int, links 
 	}
 	slices.SortFunc(encoded, func(a, b []byte) int { return slices.Compare(a, b) })
 	return encoded
+}
+
+func addToSums(all map[clicks.Subject]*clicks.Sum, domain string, day clicks.Day, click *clicks.Click) {
+	for _, subject := range click.AppendSubjects(nil, link.Domain(domain)) {
+		if all[subject] == nil {
+			all[subject] = &clicks.Sum{Head: clicks.Head{Day: day, Subject: subject}}
+		}
+		all[subject].Count(click)
+	}
 }
 
 func addRow(to *clicks.RowWriter, domain string, c *clicks.Click) {

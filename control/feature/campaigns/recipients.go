@@ -134,7 +134,8 @@ func (s *Service) fillWebhooks(body *recipientsBody, r raftstore.Reader, saved *
 	}
 	mandates := state.NewMandates(r, s.Now())
 	body.Webhooks, body.Choices = []string{}, []webhookChoice{}
-	for _, hook := range slices.DeleteFunc(all, func(hook state.Webhook) bool { return !saved.MayChoose(&hook, tags) }) {
+	isClosed := func(hook state.Webhook) bool { return !saved.MayChoose(&hook, tags) }
+	for _, hook := range slices.DeleteFunc(all, isClosed) {
 		holds, err := mandates.Holds(hook.Mandate())
 		if err != nil {
 			return err
@@ -217,7 +218,11 @@ func checkMail(
 }
 
 // checkWebhooks returns the webhooks with some names, if the campaign may choose them all.
-func (s *Service) checkWebhooks(r raftstore.Reader, saved *state.Campaign, names []string) ([]*statepb.ChosenWebhook, error) {
+func (s *Service) checkWebhooks(
+	r raftstore.Reader,
+	saved *state.Campaign,
+	names []string,
+) ([]*statepb.ChosenWebhook, error) {
 	report := schedule.ReportNow(saved, s.Now())
 	tags, err := report.Tags(r, s.Search)
 	if err != nil {

@@ -87,7 +87,8 @@ func (s *Service) changeFor(ctx context.Context) orders.Change {
 
 func (in *importConversionsInput) options() (options orderfile.Options, err error) {
 	options.Decimal = map[string]byte{"point": '.', "comma": ','}[in.Decimal]
-	options.Dates = map[string]datetime.Order{"day-first": datetime.DayFirst, "month-first": datetime.MonthFirst}[in.Dates]
+	dateOrders := map[string]datetime.Order{"day-first": datetime.DayFirst, "month-first": datetime.MonthFirst}
+	options.Dates = dateOrders[in.Dates]
 	options.Amounts = orderfile.Extent(in.Rows)
 	if _, wrong := link.CleanText("file", in.File, maxFileName); wrong != nil {
 		return options, endpoint.InQuery(wrong)

@@ -88,7 +88,9 @@ func showPlan(ctx context.Context, table *orderfile.Table, plan *orders.Plan) *i
 	body.Orders, body.Sums = plan.Orders, campaign.ValuesOf(plan.Sums)
 	body.FirstDay, body.LastDay = plan.FirstDay, plan.LastDay
 	body.New, body.Differing, body.TakenBack = plan.Orders-plan.Known, plan.Differing, plan.TakenBack
-	body.Deducted, body.Corrected, body.StillCounted = campaign.ValuesOf(plan.Deducted), plan.Corrected, plan.StillCounted
+	body.Deducted, body.Corrected, body.StillCounted = campaign.ValuesOf(
+		plan.Deducted,
+	), plan.Corrected, plan.StillCounted
 	body.Undated, body.Anonymous, body.WithPartner = plan.Undated, plan.Anonymous, plan.WithPartner
 	body.UnknownPartners = mostFrequent(plan.UnknownPartners)
 	body.Accepted, body.Known = plan.ValidRows, plan.KnownRows

@@ -42,7 +42,12 @@ func (s *Service) assessVersion(
 }
 
 // assessRollback assesses a rollback, unless it only ends a canary: nothing must delay that.
-func (s *Service) assessRollback(ctx context.Context, check *GuardCheck, name string, operation *statepb.Operation) error {
+func (s *Service) assessRollback(
+	ctx context.Context,
+	check *GuardCheck,
+	name string,
+	operation *statepb.Operation,
+) error {
 	endsCanary, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (bool, error) {
 		filter, _, err := state.GetFilter(r, name)
 		return filter.GetCanary() != nil, err

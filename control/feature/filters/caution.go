@@ -76,7 +76,11 @@ func (c *GuardCheck) Assess(ctx context.Context, change risk.Change, known ...ri
 
 func (c *GuardCheck) unconfirmed() error {
 	name := c.change.Name
-	confirm := &huma.ErrorDetail{Location: "query.confirm", Message: "must be " + name, Value: endpoint.Finding{Found: name}}
+	confirm := &huma.ErrorDetail{
+		Location: "query.confirm",
+		Message:  "must be " + name,
+		Value:    endpoint.Finding{Found: name},
+	}
 	problem := endpoint.Problem(http.StatusConflict,
 		c.text()+"; nothing was changed; to go ahead, confirm with its name", append(c.details(), confirm)...)
 	problem.Type = NeedsConfirmation

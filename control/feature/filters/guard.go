@@ -43,7 +43,11 @@ func (s *Service) getGuard(ctx context.Context, _ *struct{}) (*guardOutput, erro
 func (s *Service) putGuard(ctx context.Context, in *putGuardInput) (*endpoint.Output[GuardSettings], error) {
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK, "PUT /v1/guard", string(in.RawBody))
 	put := &statepb.PutGuard{Strict: in.Body.Strict}
-	result, err := s.ChangeWithoutBody(ctx, request, &statepb.Operation{Operation: &statepb.Operation_PutGuard{PutGuard: put}})
+	result, err := s.ChangeWithoutBody(
+		ctx,
+		request,
+		&statepb.Operation{Operation: &statepb.Operation_PutGuard{PutGuard: put}},
+	)
 	if err != nil {
 		return nil, err
 	}

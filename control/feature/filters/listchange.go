@@ -251,10 +251,16 @@ func (s *Service) editList(ctx context.Context, in *patchListInput) (*endpoint.O
 }
 
 // listEdit returns the edit of a list as it is now.
-func (s *Service) listEdit(ctx context.Context, name string, added, removed *safety.List) (edit *statepb.EditBlocklist, err error) {
+func (s *Service) listEdit(
+	ctx context.Context,
+	name string,
+	added, removed *safety.List,
+) (edit *statepb.EditBlocklist, err error) {
 	err = s.readList(ctx, name, func(open openList) error {
 		edit = &statepb.EditBlocklist{
-			List: open.Blocklist.Blocklist, Expected: feed.FromRevision(open.Revision), Parts: blocklist.Edits(added, removed),
+			List:     open.Blocklist.Blocklist,
+			Expected: feed.FromRevision(open.Revision),
+			Parts:    blocklist.Edits(added, removed),
 		}
 		for _, entry := range added.Hosts {
 			edit.Notes = append(edit.Notes, &statepb.BlockNote{Entry: []byte(entry)})

@@ -148,7 +148,8 @@ func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*staging.Cand
 		"Content-Type is %q; send a rule set as application/yaml or a module as application/wasm", in.ContentType))
 }
 
-// stageOperation returns the operation that stores a candidate as a push asks. It lacks a module that is too large for it.
+// stageOperation returns the operation that stores a candidate as a push asks. It lacks a module that is too
+// large for it.
 func (s *Service) stageOperation(
 	ctx context.Context, in *pushFilterInput, candidate *staging.Candidate, expected *feedpb.Revision,
 ) (_ *statepb.StageFilter, err error) {

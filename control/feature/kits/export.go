@@ -109,7 +109,10 @@ func (s *Service) exportLinks(ctx context.Context, names []string) (*exportedLin
 		l.NotAfter = inZone(l.NotAfter, zone)
 		portable := kituse.PortableTags(l.Tags)
 		if len(portable) < len(l.Tags) {
-			exported.leftOut = append(exported.leftOut, kit.Omission{Of: cmp.Or(l.Title, string(l.Slug)), What: "partner"})
+			exported.leftOut = append(
+				exported.leftOut,
+				kit.Omission{Of: cmp.Or(l.Title, string(l.Slug)), What: "partner"},
+			)
 		}
 		l.Tags = portable
 		exported.links = append(exported.links, l)

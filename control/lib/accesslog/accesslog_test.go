@@ -30,8 +30,18 @@ func read(tb testing.TB, log string) (lines []string, reader *accesslog.Reader, 
 		if err != nil {
 			return lines, reader, err
 		}
-		lines = append(lines, fmt.Sprintf("%s|%s|%s|%s %s|%d|%s|%s",
-			line.Time.UTC().Format(time.DateTime), line.Address, line.Host, line.Method, line.Target, line.Status, line.Referrer, line.UserAgent))
+		lines = append(lines, fmt.Sprintf(
+			"%s|%s|%s|%s %s|%d|%s|%s",
+			line.Time.UTC().
+				Format(time.DateTime),
+			line.Address,
+			line.Host,
+			line.Method,
+			line.Target,
+			line.Status,
+			line.Referrer,
+			line.UserAgent,
+		))
 	}
 }
 
@@ -40,19 +50,32 @@ const (
 	request = "192.0.2.1" + when + `"GET /a HTTP/1.1" 302 0 "-" "curl"` + "\n"
 )
 
-var examples = map[string]string{
-	`192.0.2.1` + when + `"GET /a?b=1 HTTP/1.1" 302 0 "https://r.example/" "A \x22B\x22"`: `192.0.2.1||GET /a?b=1|302|https://r.example/|A "B"`,
-	`2001:db8::1` + when + `"HEAD /a HTTP/2.0" 404 - "-" "A \"B\" \\" "10.0.0.1" 0.003`:   `2001:db8::1||HEAD /a|404||A "B" \`,
-	`s.example:443 192.0.2.1` + when + `"GET /\xE5\xBE\xAE HTTP/1.1" 200 5 "-" "-"`:       `192.0.2.1|s.example|GET /微|200||`,
-	`client.example` + when + `"GET / HTTP/1.0" 200 5` + "\r":                             `invalid IP||GET /|200||`,
-	`192.0.2.1 - anna [01/Oct/2026:10:00:00 +0000] "GET /a" 200 5 "" "A [B] C"`:           `192.0.2.1||GET /a|200||A [B] C`,
-	"\uFEFF" + `{"time":"2026-10-01T10:00:00.5Z","host":"s.example:80","method":"GET","path":"/a?b=1\u0026c","status":302,` +
-		`"more":{"path":"/b"},"network":"192.0.2.0/24","user_agent":"A \"B\"","sample":1}`: `192.0.2.0|s.example|GET /a?b=1&c|302||A "B"`,
+var examples = []struct{ line, want string }{
+	{
+		`192.0.2.1` + when + `"GET /a?b=1 HTTP/1.1" 302 0 "https://r.example/" "A \x22B\x22"`,
+		`192.0.2.1||GET /a?b=1|302|https://r.example/|A "B"`,
+	},
+	{
+		`2001:db8::1` + when + `"HEAD /a HTTP/2.0" 404 - "-" "A \"B\" \\" "10.0.0.1" 0.003`,
+		`2001:db8::1||HEAD /a|404||A "B" \`,
+	},
+	{
+		`s.example:443 192.0.2.1` + when + `"GET /\xE5\xBE\xAE HTTP/1.1" 200 5 "-" "-"`,
+		`192.0.2.1|s.example|GET /微|200||`,
+	},
+	{`client.example` + when + `"GET / HTTP/1.0" 200 5` + "\r", `invalid IP||GET /|200||`},
+	{`192.0.2.1 - anna [01/Oct/2026:10:00:00 +0000] "GET /a" 200 5 "" "A [B] C"`, `192.0.2.1||GET /a|200||A [B] C`},
+	{
+		"\uFEFF" + `{"time":"2026-10-01T10:00:00.5Z","host":"s.example:80","method":"GET","path":"/a?b=1\u0026c",` +
+			`"status":302,"more":{"path":"/b"},"network":"192.0.2.0/24","user_agent":"A \"B\"","sample":1}`,
+		`192.0.2.0|s.example|GET /a?b=1&c|302||A "B"`,
+	},
 }
 
 func TestFormats(t *testing.T) {
 	t.Parallel()
-	for line, want := range examples {
+	for _, example := range examples {
+		line, want := example.line, example.want
 		if got, _, err := read(t, line); err != nil || len(got) != 1 || got[0] != "2026-10-01 10:00:00|"+want {
 			t.Errorf("%s\nis %q, %v", line, got, err)
 		}
@@ -62,8 +85,13 @@ func TestFormats(t *testing.T) {
 func TestOtherLinesAreCounted(t *testing.T) {
 	t.Parallel()
 	others := []string{
-		"a diary", `{"time":"2026-10-01T10:00:00Z","path":"/a"`, `{"path":"/a"}`, `{"time":`, strings.Repeat("x", 1<<20),
-		"192.0.2.1" + when + `"\x16\x03\x01" 400 0 "-" "-"`, "192.0.2.1" + when + `"CONNECT a.example:443 HTTP/1.1" 400 0`,
+		"a diary",
+		`{"time":"2026-10-01T10:00:00Z","path":"/a"`,
+		`{"path":"/a"}`,
+		`{"time":`,
+		strings.Repeat("x", 1<<20),
+		"192.0.2.1" + when + `"\x16\x03\x01" 400 0 "-" "-"`,
+		"192.0.2.1" + when + `"CONNECT a.example:443 HTTP/1.1" 400 0`,
 	}
 	lines, reader, err := read(t, request+"\n"+strings.Join(others, "\n")+"\n"+request)
 	if err != nil || len(lines) != 2 || reader.Skipped != len(others) || reader.FirstSkipped != 3 {
@@ -126,7 +154,9 @@ func TestUserAgentsSurvive(t *testing.T) {
 		nginx := strings.NewReplacer(`"`, `\x22`, `\`, `\x5C`, "\t", `\x09`, "微", `\xE5\xBE\xAE`)
 		apache := strings.NewReplacer(`"`, `\"`, `\`, `\\`, "\t", `\t`, "微", `\xe5\xbe\xae`)
 		for _, line := range []string{
-			string(own), strings.Replace(request, "curl", nginx.Replace(agent), 1), strings.Replace(request, "curl", apache.Replace(agent), 1),
+			string(own),
+			strings.Replace(request, "curl", nginx.Replace(agent), 1),
+			strings.Replace(request, "curl", apache.Replace(agent), 1),
 		} {
 			if got, _, err := read(t, line); err != nil || len(got) != 1 || !strings.HasSuffix(got[0], "|"+agent) {
 				t.Fatalf("%s\nis %q, %v", line, got, err)
@@ -136,8 +166,8 @@ func TestUserAgentsSurvive(t *testing.T) {
 }
 
 func FuzzReader(f *testing.F) {
-	for line := range examples {
-		f.Add(line)
+	for _, example := range examples {
+		f.Add(example.line)
 	}
 	f.Fuzz(func(t *testing.T, log string) {
 		lines, reader, err := read(t, log)

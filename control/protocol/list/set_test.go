@@ -62,7 +62,10 @@ func TestPartsHaveALimit(t *testing.T) {
 	for i := range 7000 {
 		fmt.Fprintf(&text, "robot%05d\n", i)
 	}
-	if _, _, _, err := list.Parts.Parse([]byte(text.String())); err == nil || !strings.Contains(err.Error(), "70000 bytes") {
+	if _, _, _, err := list.Parts.Parse(
+		[]byte(text.String()),
+	); err == nil ||
+		!strings.Contains(err.Error(), "70000 bytes") {
 		t.Errorf("7,000 parts of ten bytes: %v", err)
 	}
 }

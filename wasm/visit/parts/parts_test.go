@@ -55,7 +55,11 @@ func TestEveryByteAndTheLimit(t *testing.T) {
 		t.Errorf("a part with all 256 bytes is not told from its end: %v", err)
 	}
 	long := strings.Repeat("a", parts.MaxBytes)
-	if automaton, err = parts.New([]parts.Part{{Text: long, Marks: 1}}, false); err != nil || !automaton.Any([]byte(long)) {
+	if automaton, err = parts.New(
+		[]parts.Part{{Text: long, Marks: 1}},
+		false,
+	); err != nil ||
+		!automaton.Any([]byte(long)) {
 		t.Errorf("the longest part is not found: %v", err)
 	}
 	if _, err := parts.New([]parts.Part{{Text: long + "a"}}, false); !errors.Is(err, parts.ErrTooLong) {

@@ -195,7 +195,9 @@ func TestGreetingWinsNobodyBack(t *testing.T) {
 	visit := func(number uint32, ago int) {
 		at := s.now.AddDate(0, 0, -ago).Unix()
 		click := (&clicks.Origin{At: at, Link: link.Key{Domain: statetest.Domain, Slug: "a"}}).Append(nil)
-		add := &statepb.AddSales{Sales: []*feedpb.Sale{{Visitor: number, At: at, Domain: statetest.Domain, Click: click}}}
+		add := &statepb.AddSales{
+			Sales: []*feedpb.Sale{{Visitor: number, At: at, Domain: statetest.Domain, Click: click}},
+		}
 		s.do(&statepb.Operation{Operation: &statepb.Operation_AddSales{AddSales: add}})
 	}
 	for i, name := range []string{"taps", "buys", "stays"} {

@@ -38,7 +38,10 @@ func (r *reader) addOrder(g *group) {
 		if skip.Reason == Unpaid {
 			click, domain := r.layout.first(g.rows, ClickField), r.layout.first(g.rows, DomainField)
 			report := sales.Report{Order: g.number, Click: click, Domain: domain}
-			r.table.Unpaid = append(r.table.Unpaid, Order{Line: skip.Line, Report: report, Written: r.layout.first(g.rows, OrderField)})
+			r.table.Unpaid = append(
+				r.table.Unpaid,
+				Order{Line: skip.Line, Report: report, Written: r.layout.first(g.rows, OrderField)},
+			)
 		}
 		return
 	}
@@ -220,7 +223,10 @@ func (r *reader) balanceOf(entries []entry) (balance, *Skip) {
 func (r *reader) checkAgreement(all, paid []entry) *Skip {
 	saysMoney := func(e entry) bool { return e.hasValue || e.refunded > 0 || e.state == StateRefunded }
 	if r.overlooksValues && !slices.ContainsFunc(paid, saysMoney) {
-		return &Skip{Reason: BadAmount, Err: link.Refuse("value", "", "is missing", "choose the column with the amounts")}
+		return &Skip{
+			Reason: BadAmount,
+			Err:    link.Refuse("value", "", "is missing", "choose the column with the amounts"),
+		}
 	}
 	if r.layout.has(ValueField) && !r.own && !slices.ContainsFunc(paid, saysMoney) {
 		wrong := link.Refuse(r.layout.name(ValueField), "", "is missing", "write 0 if the order was free")

@@ -131,7 +131,8 @@ type reader struct {
 	currencies      *currencyColumn
 	// own says that the table has the API's own columns, where a missing amount or time is what it is in the API.
 	own bool
-	// overlooksDates and overlooksValues say that the table lacks such a column, and that one which is not read may be it.
+	// overlooksDates and overlooksValues say that the table lacks such a column, and that one which is not read
+	// may be it.
 	overlooksDates, overlooksValues bool
 	// sums is nil if all rows have a number.
 	sums *runningSums

@@ -56,7 +56,9 @@ func TestTables(t *testing.T) {
 		"￥ in GBK":          {"order,value,currency\na,\xa3\xa4128.00,CNY\n", "a 128 CNY"},
 		"a refund's row":    {"order,value\na,-30\na,100\nb,-5\n", "a 70, b -5"},
 		"a row again":       {"order,value,refunded\na,100,0\na,100,30\n", "a 70"},
-		"dates":             {"order,at\na," + day + " 08:00:00\nb,May\nc,03/11/2026\n", "a 0, 3:bad_date, 4:ambiguous_date"},
+		"dates": {
+			"order,at\na," + day + " 08:00:00\nb,May\nc,03/11/2026\n", "a 0, 3:bad_date, 4:ambiguous_date",
+		},
 		"no date":           {"订单号,实付金额\na,5\n", "2:no_date"},
 		"an unnamed total":  {"订单号,日期,金额\na," + day + ",5\nb," + day + ",6\n,,11\n", "a 5 CNY, b 6 CNY, 4:total"},
 		"a counted total":   {"序号,订单号,日期,金额\n1,a," + day + ",5\n合计,1,,5\n", "a 5 CNY, 3:total"},
@@ -127,7 +129,9 @@ func TestTotalsAndOwnColumns(t *testing.T) {
 func TestEmptiedColumnsMayHaveHadDates(t *testing.T) {
 	t.Parallel()
 	options := orderfile.Options{Columns: []orderfile.Choice{{Field: orderfile.NameField}}}
-	for file, want := range map[string]string{"Order,Value,Purchased on\na,5,\n": "2:no_date", "order,value,name\na,5,\n": "a 5"} {
+	for file, want := range map[string]string{
+		"Order,Value,Purchased on\na,5,\n": "2:no_date", "order,value,name\na,5,\n": "a 5",
+	} {
 		table, err := orderfile.Read(t.Context(), []byte(file), options)
 		if err != nil {
 			t.Fatal(err)

@@ -27,7 +27,8 @@ func (l *layout) hasOwnNames() bool {
 	return l.has(OrderField) && isOwnOrMissing(OrderField) && isOwnOrMissing(ValueField) && isOwnOrMissing(DateField)
 }
 
-// isFromProgram reports whether a table was written for the API, which has always passed over columns that it does not know.
+// isFromProgram reports whether a table was written for the API, which has always passed over columns that it
+// does not know.
 func (l *layout) isFromProgram() bool {
 	return len(l.chosen) == 0 && l.name(OrderField) == string(OrderField)
 }
@@ -49,7 +50,8 @@ func (r *reader) noteOverlooked(from exchange.CellRow, cells *exchange.Cells) {
 		}
 		cell = plainCell(cell)
 		r.overlooksDates = r.overlooksDates || !l.has(DateField) && (isHidden || isDate(cell, cells))
-		r.overlooksValues = r.overlooksValues || !l.has(ValueField) && !l.chosen[ValueField] && (isHidden || isAmount(cell))
+		r.overlooksValues = r.overlooksValues ||
+			!l.has(ValueField) && !l.chosen[ValueField] && (isHidden || isAmount(cell))
 	}
 }
 

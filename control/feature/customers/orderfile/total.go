@@ -117,7 +117,8 @@ func (r *reader) isTotal(row *row, summed int, atEnd bool) bool {
 	return summed == 1 && !r.sums.hasMerged && (atEnd || r.sums.hasTotals)
 }
 
-// mayBeUnnamedItem reports whether a row that names no item is taken for one. It is not where totals are to be expected.
+// mayBeUnnamedItem reports whether a row that names no item is taken for one. It is not where totals are to
+// be expected.
 func (r *reader) mayBeUnnamedItem(atEnd bool) bool {
 	return !r.layout.has(ItemField) && !r.sums.hasTotals && (!atEnd || r.sums.hasMerged)
 }

@@ -73,18 +73,26 @@ func (c *Checker) Plan(ctx context.Context, table *orderfile.Table, domain strin
 	if err != nil {
 		return nil, err
 	}
-	err = c.eachStored(ctx, c.checkAll(ctx, plan, table.Orders, domain, now), func(one checkedOrder, stored state.StoredSale) {
-		plan.add(one, stored, partners)
-	})
+	err = c.eachStored(
+		ctx,
+		c.checkAll(ctx, plan, table.Orders, domain, now),
+		func(one checkedOrder, stored state.StoredSale) {
+			plan.add(one, stored, partners)
+		},
+	)
 	if err != nil {
 		return nil, err
 	}
 	// Unpaid orders are left out already, so what else is wrong with them is not noted.
-	err = c.eachStored(ctx, c.checkAll(ctx, &Plan{}, table.Unpaid, domain, now), func(_ checkedOrder, stored state.StoredSale) {
-		if stored.Sale != nil && !isRefunded(stored.Sale) {
-			plan.StillCounted++
-		}
-	})
+	err = c.eachStored(
+		ctx,
+		c.checkAll(ctx, &Plan{}, table.Unpaid, domain, now),
+		func(_ checkedOrder, stored state.StoredSale) {
+			if stored.Sale != nil && !isRefunded(stored.Sale) {
+				plan.StillCounted++
+			}
+		},
+	)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +101,11 @@ func (c *Checker) Plan(ctx context.Context, table *orderfile.Table, domain strin
 }
 
 // eachStored calls yield for each order, with what is stored of it.
-func (c *Checker) eachStored(ctx context.Context, all []checkedOrder, yield func(checkedOrder, state.StoredSale)) error {
+func (c *Checker) eachStored(
+	ctx context.Context,
+	all []checkedOrder,
+	yield func(checkedOrder, state.StoredSale),
+) error {
 	// A long read would keep old versions of the state from being freed.
 	const perRead = 5000
 	for part := range slices.Chunk(all, perRead) {

@@ -40,7 +40,7 @@ func (a *answer) of(slot *wasm.Slot, place int, hasLink bool) *answer {
 	a.url = append(a.url, outcome.URL...)
 	a.added = append(a.added, outcome.Added...)
 	if outcome.Answer != nil {
-		a.status, a.headers = int(outcome.Answer.Status), outcome.Answer.Fields
+		a.status, a.headers = outcome.Answer.Status, outcome.Answer.Fields
 	}
 	if !a.isBroken && (outcome.Action != abi.Pass || outcome.Answer != nil) {
 		a.rule = int(slot.Rule(chain, place, params))

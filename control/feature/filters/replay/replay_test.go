@@ -30,8 +30,15 @@ func configOf(tb testing.TB, inForce, next string) replay.Config {
 		tb.Fatal(err)
 	}
 	return replay.Config{
-		InForce: version(tb, inForce), New: version(tb, next), Platforms: visit.Shipped(), Countries: countries, Host: "s.example",
-		Zone: func(string) *time.Location { return time.FixedZone("", 8*3600) },
+		InForce: version(
+			tb,
+			inForce,
+		),
+		New:       version(tb, next),
+		Platforms: visit.Shipped(),
+		Countries: countries,
+		Host:      "s.example",
+		Zone:      func(string) *time.Location { return time.FixedZone("", 8*3600) },
 	}
 }
 
@@ -72,7 +79,8 @@ func TestChangesByRuleAppAndLink(t *testing.T) {
 			t.Errorf("rule %d: %+v", i+1, rule)
 		}
 	}
-	if e := report.Examples; len(e) != 2 || e[0].Line != 2 || e[0].After != "deny 451" || e[1].After != "route https://night.example/b" {
+	if e := report.Examples; len(e) != 2 || e[0].Line != 2 || e[0].After != "deny 451" ||
+		e[1].After != "route https://night.example/b" {
 		t.Errorf("examples: %+v", e)
 	}
 }
@@ -92,9 +100,12 @@ func TestLimitsCountByTheLinesOwnTime(t *testing.T) {
 
 func TestWhatTheLogLacks(t *testing.T) {
 	t.Parallel()
-	const reads = `rules: [{when: 'visit.country == "CN" || visit.cookie("a") == "b" || visit.host == "c" || inCIDR(visit.ip, "10.0.0.1/32")', then: deny}]`
+	const reads = `rules: [{when: 'visit.country == "CN" || visit.cookie("a") == "b" ||` +
+		` visit.host == "c" || inCIDR(visit.ip, "10.0.0.1/32")', then: deny}]`
 	own := `{"time":"2026-10-01T10:00:00Z","host":"s.example","path":"/a","network":"192.0.2.0/24","sample":10}`
-	for log, want := range map[string]string{line("10:00:00", "/a", weChat): "[country host cookie a] 1", own: "[country ip cookie a] 10"} {
+	for log, want := range map[string]string{
+		line("10:00:00", "/a", weChat): "[country host cookie a] 1", own: "[country ip cookie a] 10",
+	} {
 		report := run(t, nothing, reads, log)
 		if got := fmt.Sprint(report.Lacking, report.Visits); got != want {
 			t.Errorf("%s: %s", log, got)
@@ -124,8 +135,9 @@ func BenchmarkReplay(b *testing.B) {
 	agents := samples.All()
 	for name, format := range map[string]string{
 		"combined": "192.0.2.%d - - [01/Oct/2026:20:00:00 +0000] \"GET /a%d?utm_source=mail HTTP/1.1\" 302 0 \"https://r.example/\" %q\n",
-		"suodi": `{"time":"2026-10-01T20:00:00.123456789Z","host":"s.example","method":"GET","network":"192.0.%d.0/24","path":"/a%d?utm_source=mail",` +
-			`"status":302,"answer":"redirected","location":"https://example.org/","platform":"browser","user_agent":%q,"sample":1}` + "\n",
+		"suodi": `{"time":"2026-10-01T20:00:00.123456789Z","host":"s.example","method":"GET",` +
+			`"network":"192.0.%d.0/24","path":"/a%d?utm_source=mail","status":302,"answer":"redirected",` +
+			`"location":"https://example.org/","platform":"browser","user_agent":%q,"sample":1}` + "\n",
 	} {
 		b.Run(name, func(b *testing.B) {
 			var log strings.Builder
@@ -134,7 +146,12 @@ func BenchmarkReplay(b *testing.B) {
 			}
 			config := configOf(b, `rules: [{when: visit.platform == "qq", then: guide}]`, rules)
 			for b.Loop() {
-				if report, err := replay.Run(b.Context(), config, strings.NewReader(log.String())); err != nil || report.Lines != lines {
+				if report, err := replay.Run(
+					b.Context(),
+					config,
+					strings.NewReader(log.String()),
+				); err != nil ||
+					report.Lines != lines {
 					b.Fatal(report, err)
 				}
 			}

@@ -19,23 +19,23 @@ type Report struct {
 	From         time.Time `json:"from" doc:"Time of the earliest request."`
 	To           time.Time `json:"to" doc:"Time of the latest request."`
 
-	Changed  int             `json:"changed" doc:"Requests that would be answered differently."`
-	ByAnswer []ReplayCount   `json:"by_answer" doc:"Those by what changes, such as pass→deny; most frequent first."`
-	ByApp    []ReplayCount   `json:"by_app" doc:"Those by the visitor's platform; the ten most frequent."`
-	ByLink   []ReplayCount   `json:"by_link" doc:"Those by host and path; the ten most frequent among the first 100,000 that occur."`
-	Rules    []ReplayRule    `json:"rules" doc:"The rules of the new version, in order; none for a module."`
-	Examples []ReplayExample `json:"examples" doc:"Up to ten of them, each with another rule, change or platform."`
-	Lacking  []string        `json:"lacking" doc:"Facts that a version reads and the log lacks, or has only in part. They were taken as empty, so decisions by them may be wrong."`
+	Changed  int              `json:"changed" doc:"Requests that would be answered differently."`
+	ByAnswer []ChangeCount    `json:"by_answer" doc:"Those by what changes, such as pass→deny; most frequent first."`
+	ByApp    []ChangeCount    `json:"by_app" doc:"Those by the visitor's platform; the ten most frequent."`
+	ByLink   []ChangeCount    `json:"by_link" doc:"Those by host and path; the ten most frequent among the first 100,000 that occur."`
+	Rules    []RuleEffect     `json:"rules" doc:"The rules of the new version, in order; none for a module."`
+	Examples []ChangedRequest `json:"examples" doc:"Up to ten of them, each with another rule, change or platform."`
+	Lacking  []string         `json:"lacking" doc:"Facts that a version reads and the log lacks, or has only in part. They were taken as empty, so decisions by them may be wrong."`
 }
 
-// ReplayCount is how many changed requests have something in common.
-type ReplayCount struct {
+// ChangeCount is how many changed requests have something in common.
+type ChangeCount struct {
 	Name  string `json:"name"`
 	Lines int    `json:"lines"`
 }
 
-// ReplayRule is what a rule did.
-type ReplayRule struct {
+// RuleEffect is what a rule did.
+type RuleEffect struct {
 	Name    string `json:"name" doc:"The rule's name, or the beginning of its condition."`
 	Line    int    `json:"line,omitempty" doc:"Line of the rule set where it begins."`
 	Decided int    `json:"decided" doc:"Requests whose answer it decided."`
@@ -43,8 +43,8 @@ type ReplayRule struct {
 	Fuel    *int   `json:"fuel,omitempty" doc:"Units of fuel that it takes on its own, on average over a sample of the requests that reach it; absent: none does."`
 }
 
-// ReplayExample is a request that would be answered differently.
-type ReplayExample struct {
+// ChangedRequest is a request that would be answered differently.
+type ChangedRequest struct {
 	Line      int       `json:"line" doc:"Number of its line in the log."`
 	At        time.Time `json:"at"`
 	Link      string    `json:"link" doc:"Host and path."`
@@ -87,8 +87,8 @@ type tally struct {
 
 func newTally(rules []string) *tally {
 	t := &tally{byAnswer: map[change]int{}, byLink: map[string]*int{}, isShown: map[likeness]bool{}}
-	t.Rules = make([]ReplayRule, len(rules))
-	t.Examples = []ReplayExample{}
+	t.Rules = make([]RuleEffect, len(rules))
+	t.Examples = []ChangedRequest{}
 	for i, name := range rules {
 		t.Rules[i].Name = name
 	}
@@ -107,7 +107,7 @@ func (t *tally) noteLine(line *accesslog.Line) {
 }
 
 func (t *tally) add(line *accesslog.Line, v *abi.Visit, before, after *answer) {
-	rule := &ReplayRule{}
+	rule := &RuleEffect{}
 	if after.rule > 0 && after.rule <= len(t.Rules) {
 		rule = &t.Rules[after.rule-1]
 	}
@@ -126,7 +126,7 @@ func (t *tally) add(line *accesslog.Line, v *abi.Visit, before, after *answer) {
 		return
 	}
 	t.isShown[like] = true
-	t.Examples = append(t.Examples, ReplayExample{
+	t.Examples = append(t.Examples, ChangedRequest{
 		Line: line.Number, At: line.Time.UTC(), Link: shown(t.link), UserAgent: shown(v.UserAgent),
 		Before: before.String(), After: after.String(), Rule: after.rule, platform: v.Platform,
 	})
@@ -149,15 +149,15 @@ func (t *tally) report(platforms *visit.Catalog) *Report {
 	}
 	report := t.Report
 	for what, lines := range t.byAnswer {
-		report.ByAnswer = append(report.ByAnswer, ReplayCount{what.before.String() + "→" + what.after.String(), lines})
+		report.ByAnswer = append(report.ByAnswer, ChangeCount{what.before.String() + "→" + what.after.String(), lines})
 	}
 	for number, lines := range t.byApp {
 		if lines > 0 {
-			report.ByApp = append(report.ByApp, ReplayCount{idOf(uint8(number)), lines})
+			report.ByApp = append(report.ByApp, ChangeCount{idOf(uint8(number)), lines})
 		}
 	}
 	for link, lines := range t.byLink {
-		report.ByLink = append(report.ByLink, ReplayCount{shown([]byte(link)), *lines})
+		report.ByLink = append(report.ByLink, ChangeCount{shown([]byte(link)), *lines})
 	}
 	for i := range report.Examples {
 		report.Examples[i].Platform = idOf(report.Examples[i].platform)
@@ -168,7 +168,7 @@ func (t *tally) report(platforms *visit.Catalog) *Report {
 	return &report
 }
 
-func mostFrequent(counts []ReplayCount, most int) []ReplayCount {
-	slices.SortFunc(counts, func(a, b ReplayCount) int { return cmp.Or(b.Lines-a.Lines, cmp.Compare(a.Name, b.Name)) })
-	return append([]ReplayCount{}, counts[:min(len(counts), most)]...)
+func mostFrequent(counts []ChangeCount, most int) []ChangeCount {
+	slices.SortFunc(counts, func(a, b ChangeCount) int { return cmp.Or(b.Lines-a.Lines, cmp.Compare(a.Name, b.Name)) })
+	return append([]ChangeCount{}, counts[:min(len(counts), most)]...)
 }

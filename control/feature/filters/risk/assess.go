@@ -102,7 +102,10 @@ func (a *Assessor) rehearse(
 // crowdFor returns the recent visits that a change is about, or stand-ins if these are too few.
 func crowdFor(r raftstore.Reader, change Change, recent []rollout.Sample, usual link.Domain) (crowd, error) {
 	if change.Domain != "" {
-		recent = slices.DeleteFunc(recent, func(sample rollout.Sample) bool { return sample.Link.Domain != change.Domain })
+		recent = slices.DeleteFunc(
+			recent,
+			func(sample rollout.Sample) bool { return sample.Link.Domain != change.Domain },
+		)
 	}
 	if len(recent) >= rollout.LeastPeople {
 		return crowd{visits: recent}, nil

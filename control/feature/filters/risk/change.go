@@ -38,7 +38,10 @@ func (c Change) Subject() string {
 // given in both languages.
 func (c Change) Note(english, chinese string) *statepb.Operation {
 	note := &statepb.NoteRisk{
-		Subject: c.Subject(), Domain: string(c.Domain), Text: c.Subject() + ": " + english, Chinese: c.Name + "：" + chinese,
+		Subject: c.Subject(),
+		Domain:  string(c.Domain),
+		Text:    c.Subject() + ": " + english,
+		Chinese: c.Name + "：" + chinese,
 	}
 	return &statepb.Operation{Operation: &statepb.Operation_NoteRisk{NoteRisk: note}}
 }

@@ -57,7 +57,8 @@ func standIns(platforms *visit.Catalog, to link.Key) (all []rollout.Sample) {
 // label gives a visit the platforms that a catalog finds in its user agent and package.
 func label(platforms *visit.Catalog, v *abi.Visit) {
 	found := platforms.Weigh(&visit.Evidence{UserAgent: v.UserAgent, RequestedWith: v.RequestedWith})
-	v.Platforms, v.Platform, v.App, v.OS, v.Device, v.Bot = found.Set, found.Platform, found.App, found.OS, found.Device, found.Bot
+	v.Platforms, v.Platform, v.App = found.Set, found.Platform, found.App
+	v.OS, v.Device, v.Bot = found.OS, found.Device, found.Bot
 	v.Facts |= abi.FactPlatforms
 }
 

@@ -27,7 +27,11 @@ func moments(now time.Time, texts [][]byte) []time.Time {
 		[]time.Time{now.Truncate(day).AddDate(10, 0, 0)},
 	)
 	if slices.ContainsFunc(texts, func(text []byte) bool { return bytes.Contains(text, []byte("minute")) }) {
-		all = slices.Concat(all, every(time.Minute, now.Truncate(time.Minute), day), every(5*time.Minute, now.Truncate(step), 7*day))
+		all = slices.Concat(
+			all,
+			every(time.Minute, now.Truncate(time.Minute), day),
+			every(5*time.Minute, now.Truncate(step), 7*day),
+		)
 	}
 	for _, named := range datesIn(texts, now) {
 		all = append(all, named, named.Add(time.Second))

@@ -36,7 +36,9 @@ func AddVersions(catalog *visit.Catalog, samples []Sample, needs abi.Facts) erro
 	if needs == 0 {
 		return nil
 	}
-	classifier, err := visit.NewClassifier(visit.Config{Catalog: catalog, CacheEntries: 4 * max(len(samples), 1), Queue: 1})
+	classifier, err := visit.NewClassifier(
+		visit.Config{Catalog: catalog, CacheEntries: 4 * max(len(samples), 1), Queue: 1},
+	)
 	if err != nil {
 		return err
 	}
@@ -46,7 +48,11 @@ func AddVersions(catalog *visit.Catalog, samples []Sample, needs abi.Facts) erro
 			continue
 		}
 		var found abi.Visit
-		classifier.Classify(&visit.Evidence{UserAgent: v.UserAgent, RequestedWith: v.RequestedWith}, visit.Derived, &found)
+		classifier.Classify(
+			&visit.Evidence{UserAgent: v.UserAgent, RequestedWith: v.RequestedWith},
+			visit.Derived,
+			&found,
+		)
 		v.Browser, v.BrowserMajor, v.OSMajor = found.Browser, found.BrowserMajor, found.OSMajor
 		v.AppVersion, v.OSVersion = found.AppVersion, found.OSVersion
 		v.BrowserVersion, v.BrowserFamily = found.BrowserVersion, found.BrowserFamily

@@ -37,7 +37,7 @@ func AnswerOf(outcome *wasm.Outcome) *Answer {
 	if given == nil || given.Status == 0 && len(given.Headers) == 0 && len(outcome.Added) == 0 {
 		return nil
 	}
-	return &Answer{Status: int(given.Status), Headers: given.Headers, Added: string(outcome.Added)}
+	return &Answer{Status: given.Status, Headers: given.Headers, Added: string(outcome.Added)}
 }
 
 // Try runs the rule set on a visit, classified as on edges.

@@ -153,7 +153,9 @@ func TestVisitsBeforeTheFirstReadingCountForANewVersion(t *testing.T) {
 	t.Parallel()
 	for _, isFirstRun := range []bool{true, false} {
 		thresholds := rollout.Thresholds{MaxFailures: 0.01, MaxChange: 0.1, MinVisits: 100}
-		window := rollout.NewWindow(rollout.Canary{InForce: 1, Version: 2, Thresholds: thresholds, IsFirstRun: isFirstRun})
+		window := rollout.NewWindow(
+			rollout.Canary{InForce: 1, Version: 2, Thresholds: thresholds, IsFirstRun: isFirstRun},
+		)
 		window.Read(reading("a", 1, passed(711), denied(189)))
 		if reason := window.Judge(); (reason != "") != isFirstRun {
 			t.Errorf("first run %t: %q", isFirstRun, reason)

@@ -86,7 +86,13 @@ func (s *Stage) AdmitRules(ctx context.Context, name string, source []byte) (*Ca
 	if err != nil {
 		return nil, err
 	}
-	candidate := &Candidate{Name: name, Module: set.Module.Wasm, Source: source, Rules: set, Warnings: remarksOn(warnings)}
+	candidate := &Candidate{
+		Name:     name,
+		Module:   set.Module.Wasm,
+		Source:   source,
+		Rules:    set,
+		Warnings: remarksOn(warnings),
+	}
 	return candidate, s.admit(ctx, candidate, meter.Options{Compiled: true})
 }
 

@@ -26,7 +26,10 @@ func TestOldEdgesKeepAnswersOut(t *testing.T) {
 	if err := stage.CheckEdgesRun(plain); err != nil {
 		t.Errorf("rules that every edge runs: %v", err)
 	}
-	if err := stage.CheckEdgesRun(answering); err == nil || !strings.Contains(err.Error(), "too old for answers: old;") {
+	if err := stage.CheckEdgesRun(
+		answering,
+	); err == nil ||
+		!strings.Contains(err.Error(), "too old for answers: old;") {
 		t.Errorf("with an old edge: %v", err)
 	}
 	stage.Backend = fleet{stage.Backend, edges[:1]}

@@ -32,16 +32,7 @@ func Omissions(links []*link.Link) (all []Omission) {
 				all = append(all, Omission{Of: cmp.Or(l.Title, string(l.Slug)), What: what, Name: name})
 			}
 		}
-		if l.Week != nil {
-			for _, entry := range l.Week.Entries {
-				omit("past_post", entry.Title, isPastEntry(entry))
-			}
-		}
-		if l.Page != nil {
-			for _, button := range l.Page.Buttons {
-				omit("past_button", button.Title, isPastButton(button))
-			}
-		}
+		omitPast(l, omit)
 		if live := l.Live; live != nil {
 			withTopic := slices.DeleteFunc(slices.Clone(live.Slots), func(s link.Slot) bool { return s.Topic == "" })
 			hasNext := slices.ContainsFunc(links, func(other *link.Link) bool { return other.Slug == live.Next })
@@ -56,4 +47,18 @@ func Omissions(links []*link.Link) (all []Omission) {
 		omit("dates", "", isDropped(l.NotBefore) || isDropped(l.NotAfter))
 	}
 	return all
+}
+
+// omitPast passes a link's posts and buttons to omit, with whether they are past.
+func omitPast(l *link.Link, omit func(what, name string, is bool)) {
+	if l.Week != nil {
+		for _, entry := range l.Week.Entries {
+			omit("past_post", entry.Title, isPastEntry(entry))
+		}
+	}
+	if l.Page != nil {
+		for _, button := range l.Page.Buttons {
+			omit("past_button", button.Title, isPastButton(button))
+		}
+	}
 }
