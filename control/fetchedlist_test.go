@@ -20,6 +20,7 @@ func TestClusterFetchedListMeetsTheGuard(t *testing.T) {
 	c := &testCluster{t: t, dir: t.TempDir(), token: clusterToken}
 	c.found(1)
 	c.configs[0].PrivateWebhooks = true
+	c.stop(0)
 	c.start(0)
 	c.ask(0, "PUT", "/v1/guard", `{"strict":true}`, http.StatusOK)
 	const rules = "name: x\nrules: [{when: visit.ip in lists.bad, then: deny}]\n"

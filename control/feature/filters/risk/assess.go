@@ -16,7 +16,7 @@ import (
 )
 
 // runTimeout is how long the filters may take on all visits and occasions.
-const runTimeout = 6 * time.Second
+const runTimeout = 15 * time.Second
 
 // Assessor assesses changes. It is safe for concurrent use.
 type Assessor struct {

@@ -9,8 +9,8 @@ import (
 	"suodi/wasm/abi"
 )
 
-// scouts is how many visits are tried at each later time. Only where they are harmed are all others.
-const scouts = 60
+// scouts is how many visits are tried at each later time. Only where some of them are harmed are all others.
+const scouts = 16
 
 // comparison is a change with the visits that it is judged by.
 type comparison struct {
@@ -31,7 +31,7 @@ func (c *comparison) findings(ctx context.Context) (found []Finding, err error) 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, edges.close()) }()
-	present, err := c.tollAt(ctx, edges, c.now, len(c.earlier.visits))
+	present, err := c.tollAt(ctx, edges, c.now)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (c *comparison) withLimitsReached(ctx context.Context) ([]Finding, error) {
 		if err != nil {
 			return nil, err
 		}
-		limited, err := c.tollAt(ctx, edges, c.now, len(c.earlier.visits))
+		limited, err := c.tollAt(ctx, edges, c.now)
 		if err = errors.Join(err, edges.close()); err != nil {
 			return nil, err
 		}
@@ -72,15 +72,19 @@ func (c *comparison) atLaterTimes(ctx context.Context, edges pair) ([]Finding, e
 	if c.after.needs&(abi.FactClock|abi.FactMinute) == 0 {
 		return nil, nil
 	}
+	party := &comparison{before: c.before, earlier: c.earlier.some(scouts), later: c.later.some(scouts), zone: c.zone}
+	// Times at which the same scouts are harmed, such as every night, are taken to be alike.
+	isJudged := map[[scouts]bool]bool{{}: true}
 	for _, moment := range moments(c.now, c.after.texts) {
-		scouted, err := c.tollAt(ctx, edges, moment, scouts)
-		if err != nil {
+		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if 10*scouted.harmed() < scouted.visits {
+		harmed := party.scout(edges, moment)
+		if isJudged[harmed] {
 			continue
 		}
-		all, err := c.tollAt(ctx, edges, moment, len(c.earlier.visits))
+		isJudged[harmed] = true
+		all, err := c.tollAt(ctx, edges, moment)
 		if err != nil {
 			return nil, err
 		}
@@ -91,9 +95,25 @@ func (c *comparison) atLaterTimes(ctx context.Context, edges pair) ([]Finding, e
 	return nil, nil
 }
 
-// tollAt returns the harm to at most a number of the visits, if they came at some time.
-func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time, most int) (*toll, error) {
-	earlier, later := c.earlier.some(most), c.later.some(most)
+// scout returns which of a comparison's few visits would be harmed at some time.
+func (c *comparison) scout(edges pair, moment time.Time) (harmed [scouts]bool) {
+	c.earlier.moveTo(moment, c.zone)
+	c.later.moveTo(moment, c.zone)
+	for i := range c.later.visits {
+		after := edges.after.decide(&c.later.visits[i])
+		if after == (fate{}) { // It passes, so what it did before does not matter.
+			continue
+		}
+		was := &c.earlier.visits[i]
+		what, _ := harmOf(edges.before.decide(was), after, c.before.isInBrowser(&was.Visit))
+		harmed[i] = what != unharmed
+	}
+	return harmed
+}
+
+// tollAt returns the harm to the visits, if they came at some time.
+func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time) (*toll, error) {
+	earlier, later := c.earlier, c.later
 	earlier.moveTo(moment, c.zone)
 	later.moveTo(moment, c.zone)
 	total := newToll(earlier)
