@@ -12,7 +12,7 @@ import (
 
 // One list of orders, written in hundreds of ways, always gives each order's true value and day. Where a table is
 // ambiguous it says so, and is right once that is answered.
-func TestSpellings(t *testing.T) {
+func TestBudgetSpellings(t *testing.T) {
 	t.Parallel()
 	const ways = 600
 	all, asked := purchases(), 0
