@@ -342,7 +342,9 @@ func TestClusterSample(t *testing.T) {
 			var v abi.Visit
 			_, err := v.Decode(visits[0].Visit)
 			check(t, err)
-			if v.Facts != abi.KnownFacts || string(v.Slug) != "ios" || string(v.Query) != "x=1" || string(v.Referrer) != "https://a.example/" ||
+			const recorded = abi.KnownFacts &^ (abi.FactFullVersions | abi.FactMinute) // Older nodes decode no others.
+			if v.Facts != recorded || string(v.Slug) != "ios" || string(v.Query) != "x=1" ||
+				string(v.Referrer) != "https://a.example/" ||
 				v.IP != [16]byte{10: 0xff, 11: 0xff, 12: 127} || v.Allow == (abi.Set{}) || v.OSMajor == 0 {
 				t.Errorf("%+v", v)
 			}
