@@ -18,6 +18,9 @@ function packageOf(module) {
 	return module.match(/.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1];
 }
 
+// The first page needs these helpers, and each is smaller than the headers of a response of its own.
+const helpers = /\/src\/.*\/(handover|version|focus|clipboard)\.ts$/;
+
 // The pages are embedded in the program, so that nothing else has to be installed.
 export default defineConfig({
 	plugins: [svelte(), listPackages],
@@ -28,6 +31,7 @@ export default defineConfig({
 		target: 'es2022',
 		assetsInlineLimit: 0, // the content security policy forbids inline scripts
 		modulePreload: { polyfill: false },
+		rollupOptions: { output: { manualChunks: (id) => (helpers.test(id) ? 'helpers' : undefined) } },
 	},
 	server: {
 		// `npm run dev` shows changes immediately; it needs a running `suodi dev`.

@@ -16,9 +16,13 @@ interface Round {
 
 const workName = (domain: string, tier: Tier): string => `${session.me?.id} greetings ${domain} ${tier}`;
 
-/** How many messages of a round that has not been ended were copied; undefined: there is none. */
-export const copiedIn = (domain: string, tier: Tier): number | undefined =>
-	recallWork<Round>(workName(domain, tier))?.copied.length;
+/** How many messages of a round that has not been ended were copied. It is undefined if there is none, or if only its
+ * link or message was chosen: that is kept, but nobody has begun to write. */
+export function copiedIn(domain: string, tier: Tier): number | undefined {
+	const round = recallWork<Round>(workName(domain, tier));
+	const hasBegun = round && (round.copied.length > 0 || Object.keys(round.contacts).length > 0);
+	return hasBegun ? round.copied.length : undefined;
+}
 
 export class Greetings {
 	round: Round | undefined = $state.raw();
