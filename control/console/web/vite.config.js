@@ -19,7 +19,7 @@ function packageOf(module) {
 }
 
 // The first page needs these helpers, and each is smaller than the headers of a response of its own.
-const helpers = /\/src\/.*\/(handover|version|focus|clipboard)\.ts$/;
+const helpers = /\/src\/.*\/(handover|clipboard|utm)\.ts$/;
 
 // The pages are embedded in the program, so that nothing else has to be installed.
 export default defineConfig({
