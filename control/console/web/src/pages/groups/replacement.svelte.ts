@@ -60,7 +60,8 @@ export class Replacement {
 		return answer.data;
 	}
 
-	/** Reads the code in one picture. The server would give further codes to other groups, which this page is not for. */
+	/** Reads the code in one picture. The server would give further codes to other groups, which this page
+	 * is not for. */
 	async readPicture(file: File): Promise<void> {
 		this.busy = true;
 		this.error = '';

@@ -14,7 +14,8 @@ import { newWords as w } from './words';
 interface Fields {
 	url: string;
 	title: string;
-	/** The title as it was taken from a share text. It is stored with the URL, so that it goes with it after a reload. */
+	/** The title as it was taken from a share text. It is stored with the URL, so that it goes with it
+	 * after a reload. */
 	takenTitle: string;
 }
 

@@ -162,12 +162,13 @@
 					{@const promotes = rules.surprise.way === 'promote'}
 					{@const goesBack = rules.surprise.way === 'back'}
 					{@const waitingVersion = filter?.canary?.version || filter?.staged || draftVersion}
+					{@const nextVersion = promotes ? waitingVersion : draftVersion}
 					<Guard
 						name={rules.effectiveName}
 						surprise={rules.surprise}
 						current={filter?.current ?? 0}
 						busy={rules.busy}
-						version={goesBack ? (filter?.history?.at(-1) ?? 0) : promotes ? waitingVersion : draftVersion}
+						version={goesBack ? (filter?.history?.at(-1) ?? 0) : nextVersion}
 						ontry={rules.text === undefined || filter?.canary || goesBack
 							? undefined
 							: () => deploy('canary')}
