@@ -132,7 +132,7 @@ More: https://go.example/r`,
 	}{
 		{nothing, "【全部短链】12月28日至1月3日\n\n没有人访问，前一周有 240 次。", "All links, 28 December to 3 January\n\nNo clicks; the week before had 240."},
 		{risen, "访问 1,000 次，是前一周的 5 倍。", "1,000 clicks, 5 times as many as the week before."},
-		{sold, "访问 90 次，比前一周少 10%。成交 2 单，1,235 EUR、29.90 元、500 JPY。", "90 clicks, 10% fewer than the week before. 2 orders, worth 1,234 EUR, 29.90 CNY and 500 JPY."},
+		{sold, "访问 90 次，比前一周少 10%。成交 2 单，1,235 EUR、29.90 元、500 JPY。", "90 clicks, 10% fewer than the week before. 2 orders, worth 1,235 EUR, 29.90 CNY and 500 JPY."},
 		{slow, "访问 5 次。\n\n目标 100 单，已经做到 5 单。照现在的速度，结束时还差 40 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want. At this pace, we will be 40 short at the end."},
 		{soon, "访问 5 次。\n\n目标 100 单，已经做到 5 单。", "5 clicks.\n\nSo far, we have 5 of the 100 orders we want."},
 		{unstarted, "活动 1月9日才开始，以上数据不计入活动。", "5 clicks.\n\nThe campaign starts on 9 January, so none of this counts yet."},
