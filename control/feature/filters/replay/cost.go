@@ -41,7 +41,8 @@ func (r *reservoir) offer(v *abi.Visit, decidedBy int) {
 	if err == nil {
 		_, err = kept.Decode(append([]byte{}, record[:size]...))
 	}
-	switch kept.More = v.More; {
+	kept.More = v.More
+	switch {
 	case err != nil: // Filters could not get it either.
 	case at == len(r.visits):
 		r.visits = append(r.visits, kept)

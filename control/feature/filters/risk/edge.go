@@ -57,7 +57,8 @@ func (s *setup) listed(list unique.Handle[string], text []byte, address *[16]byt
 	}
 	networks, neighbour := s.lists[list], *address
 	for last := range 256 {
-		if neighbour[15] = byte(last); networks.HasAddress(&neighbour) {
+		neighbour[15] = byte(last)
+		if networks.HasAddress(&neighbour) {
 			return true
 		}
 	}
