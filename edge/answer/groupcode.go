@@ -50,7 +50,7 @@ func (g *groupVisit) answerCode() flow {
 }
 
 // answerNoCode answers a visitor whose page has promised the code of a branch's group, of which there is none after
-// all. The link's destination is no such group, and must not pass for one.
+// all. The link's destination is not such a group, and must not pass for one.
 func (g *groupVisit) answerNoCode() flow {
 	g.response.setBody("image/svg+xml", []byte(page.NoCode[g.language()]))
 	return g.send(statusOK, cacheNever, outcomeGroupCode)

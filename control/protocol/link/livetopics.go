@@ -44,7 +44,7 @@ func (l *Live) inheritTopics(old *Live) {
 	l.FormerTopics = former
 }
 
-// normalizeFormerTopics keeps each former name once, if it is no topic's name and leads to one.
+// normalizeFormerTopics keeps each former name once, if it is not a topic's name and leads to one.
 func (l *Live) normalizeFormerTopics(p *Problems) {
 	var kept []FormerTopic
 	for _, former := range l.FormerTopics {

@@ -73,7 +73,7 @@ type Order struct {
 	Partner string
 	// Cancelled says that it does not count, and that it no longer does if it was reported earlier.
 	Cancelled bool
-	// Anonymous says that its customer's cell is no id, such as a phone number that was not hashed.
+	// Anonymous says that its customer's cell is not an id, such as a phone number that was not hashed.
 	Anonymous bool
 }
 
@@ -107,7 +107,7 @@ type Skip struct {
 	Reason Reason
 	// State is the text that UnknownState is about.
 	State string
-	// Err says what is wrong; nil: it is no mistake.
+	// Err says what is wrong; nil: it is not a mistake.
 	Err error
 }
 

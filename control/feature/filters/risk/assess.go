@@ -43,7 +43,8 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 	c.later = c.earlier
 	if c.after.platformsAt != c.before.platformsAt {
 		var lost *toll
-		if c.later, lost = c.earlier.relabel(c.before, c.after); lost.isHeavy() {
+		c.later, lost = c.earlier.relabel(c.before, c.after)
+		if lost.isHeavy() {
 			aboutPlatforms = append(aboutPlatforms, lost.finding(""))
 		}
 	}

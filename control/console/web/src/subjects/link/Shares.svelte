@@ -24,7 +24,7 @@
 
 	function remove(index: number): void {
 		const others = value.filter((_, at) => at !== index);
-		value = others.length > 1 ? others : []; // One destination alone is no distribution.
+		value = others.length > 1 ? others : []; // One destination alone is not a split.
 		if (others.length === 1 && others[0]?.url) {
 			onend(others[0].url);
 		}

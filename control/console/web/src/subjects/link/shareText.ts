@@ -12,7 +12,7 @@ const webAddress = /https?:\/\//g;
  * characters follow a Latin letter or a digit. */
 const addressEnd = /[\s"<>]|[^\p{L}\p{ASCII}]|([a-z\d])\p{Script=Han}/iu;
 
-/** WeChat copies this for a page of a mini program. It is no address: only WeChat's chats open it. */
+/** WeChat copies this for a page of a mini program. It is not an address: only WeChat's chats open it. */
 export const isMiniProgram = (text: string): boolean => text.includes('#小程序://') && !text.match(webAddress);
 
 /** Takes a share text apart; undefined: it is a bare address, or has none or several. */
