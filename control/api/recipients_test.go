@@ -49,6 +49,35 @@ func TestRecipients(t *testing.T) {
 	n.editor.do("GET", path, "").want(200).is("chat", "choices", 1, "name").is("[]", "webhooks")
 }
 
+// A report that still waits does not go to somebody who was removed, nor for a campaign that was deleted.
+func TestWaitingReportsAreWithdrawn(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.do("PUT", "/v1/mail", `{"host":"smtp.example.com","from":"links@example.com"}`).want(200)
+	for name, event := range map[string]string{"all": "campaign.report", "chat": "none"} {
+		body := `{"url":"https://hooks.example.com/","paused":true,"events":["` + event + `"]}`
+		n.do("PUT", "/v1/webhooks/"+name, body).want(200)
+	}
+	for _, name := range []string{"spring", "autumn"} {
+		path := "/v1/campaigns/" + name
+		n.do("PUT", path, `{"tag":"`+name+`"}`).want(200)
+		n.do("PUT", path+"/recipients", `{"mail":["a@example.com","b@example.com"],"webhooks":["chat"]}`).want(200)
+		n.do("POST", path+"/report", "").want(202)
+	}
+	waiting := func(mail string, inChat int) {
+		t.Helper()
+		if got := fmt.Sprint(n.waitingReportMail()); got != mail {
+			t.Errorf("got %s, want %s", got, mail)
+		}
+		n.do("GET", "/v1/webhooks/chat", "").want(200).is(inChat, "waiting")
+		n.do("GET", "/v1/webhooks/all", "").want(200).is(2, "waiting")
+	}
+	n.do("PUT", "/v1/campaigns/spring/recipients", `{"mail":["b@example.com"]}`).want(200)
+	waiting("[b@example.com: spring a@example.com: autumn b@example.com: autumn]", 1)
+	n.do("DELETE", "/v1/campaigns/autumn", "").want(204)
+	waiting("[b@example.com: spring]", 0)
+}
+
 // waitingReportMail returns the address and the beginning of each report that waits to be mailed.
 func (n *node) waitingReportMail() (letters []string) {
 	n.t.Helper()

@@ -34,7 +34,7 @@ var campaigns = &kind[statepb.Campaign, *statepb.Campaign]{
 			_, failed := shares.remove(a, page.GetName(), nil)
 			err = errors.Join(err, failed)
 		}
-		return err
+		return errors.Join(err, a.withdrawReports(&statepb.Campaign{Name: name}))
 	},
 }
 
@@ -66,7 +66,12 @@ var putCampaignRow = func() *operation {
 		if refused, err := a.placeCampaign(op.GetPutCampaign().GetCampaign()); refused != nil || err != nil {
 			return refused, err
 		}
-		return store(a, op)
+		out, err := store(a, op)
+		isStored := err == nil && out.GetRefusal() == statepb.Refusal_REFUSAL_UNSPECIFIED
+		if isStored && op.GetPutCampaign().GetSetsRecipients() {
+			err = a.withdrawReports(op.GetPutCampaign().GetCampaign())
+		}
+		return out, err
 	}
 	return row.within(noDomain).needing(putCampaignVersion)
 }()

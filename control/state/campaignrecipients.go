@@ -1,7 +1,11 @@
 package state
 
 import (
+	"bytes"
+	"encoding/binary"
 	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -62,6 +66,67 @@ func (a *applier) mailReport(c *Campaign, report *statepb.EventLink) error {
 		}
 	}
 	return nil
+}
+
+// withdrawReports takes a campaign's waiting reports out of the outboxes of those who are no longer its recipients.
+// A webhook that gets all reports keeps them.
+func (a *applier) withdrawReports(stored *statepb.Campaign) error {
+	mailbox, err := ReportMailbox(a.batch)
+	if err != nil {
+		return err
+	}
+	err = a.withdrawFrom(mailbox, stored.GetName(), func(report *statepb.Event) bool {
+		return slices.ContainsFunc(stored.GetRecipients().GetMail(), func(recipient *statepb.MailRecipient) bool {
+			return recipient.GetAddress() == report.GetMailTo()
+		})
+	})
+	if err != nil {
+		return err
+	}
+	hooks, err := Webhooks(a.batch)
+	if err != nil {
+		return err
+	}
+	c := &Campaign{Campaign: stored}
+	for i := range hooks {
+		if c.HasChosen(&hooks[i]) || slices.Contains(hooks[i].GetEvents(), EventReport) {
+			continue
+		}
+		if err := a.withdrawFrom(&hooks[i], stored.GetName(), func(*statepb.Event) bool { return false }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// withdrawFrom removes a campaign's reports from an outbox, except those that stay.
+func (a *applier) withdrawFrom(w *Webhook, campaign string, stays func(*statepb.Event) bool) error {
+	var numbers []uint64
+	err := each(a.batch, eventsOf(w.GetName()), func(key, value []byte) error {
+		if !bytes.Contains(value, []byte(EventReport)) { // An outbox may be long, and decoding is slow.
+			return nil
+		}
+		event := &statepb.Event{}
+		if err := proto.Unmarshal(value, event); err != nil {
+			return err
+		}
+		if event.GetType() == EventReport && event.GetCampaign() == campaign && !stays(event) {
+			numbers = append(numbers, binary.BigEndian.Uint64(key[len(key)-8:]))
+		}
+		return nil
+	})
+	if err != nil || len(numbers) == 0 {
+		return err
+	}
+	for _, number := range numbers {
+		if err := a.endEvent(w, number, false); err != nil {
+			return err
+		}
+	}
+	if err := a.advance(w); err != nil {
+		return err
+	}
+	return a.setPlain(outboxKey(w.GetName()), w.Outbox)
 }
 
 // dropMailRecipients takes the mail addresses off all campaigns, and the reports that wait for them out of the outbox.

@@ -82,7 +82,7 @@ const (
 
 	PlacesVersion = 8 // campaigns and partners belong to a place, and what acts later has an author
 
-	RecipientsVersion  = 8 // campaigns have their own recipients of reports
+	RecipientsVersion  = 8 // campaigns have their own recipients; waiting reports to former ones are withdrawn
 	formerTopicVersion = 8 // live codes know the former names of their topics
 	OrderImportVersion = 8 // imports of orders are recorded and can be undone; they cancel orders and name partners
 	GuardVersion       = 8 // risky changes raise events, and may need a confirmation from everybody

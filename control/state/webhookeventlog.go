@@ -99,7 +99,11 @@ func (a *applier) told(wanted func(*event) bool) (told []*statepb.Event) {
 			People: e.clicks.People, Bots: e.clicks.Bots, Slots: e.slots, Posts: e.posts, TimeZone: e.zone, Text: e.english, Chinese: e.chinese,
 		}
 		if !whole && (all.count <= maxSingle || e.kind == EventWeek) { // posts are copied one by one
-			told = append(told, a.newEvent(e.kind, i, 1, l))
+			single := a.newEvent(e.kind, i, 1, l)
+			if e.campaign != nil {
+				single.Campaign = e.campaign.GetName()
+			}
+			told = append(told, single)
 			continue
 		}
 		if e.kind == EventClicks {

@@ -148,6 +148,9 @@ func (c *courier) send(ctx context.Context) (wake time.Time) {
 			c.refill(ctx)
 			continue
 		}
+		if c.dropWithdrawn(ctx, events) {
+			continue
+		}
 		once := c.once(events[0].Event)
 		if once && (c.noting || len(c.notes.Tries) > 0 || c.notes.Fill != 0) { // a later note would say that nothing is being sent
 			return now.Add(c.config.Every)
@@ -172,6 +175,22 @@ func (c *courier) send(ctx context.Context) (wake time.Time) {
 		}()
 	}
 	return now.Add(c.config.Every)
+}
+
+// dropWithdrawn forgets those of the events that have left the outbox since they were read, and reports whether there
+// were any. A campaign's report is withdrawn when its recipient is removed, and may have been retried for days by then.
+func (c *courier) dropWithdrawn(ctx context.Context, events []*event) (dropped bool) {
+	for _, e := range events {
+		if e.Event.GetCampaign() == "" {
+			continue
+		}
+		next, err := c.config.Store.Events(ctx, c.outbox.Webhook, e.Number-1, 1)
+		if err == nil && (len(next) == 0 || next[0].Number != e.Number) {
+			c.remove(e)
+			dropped = true
+		}
+	}
+	return dropped
 }
 
 // once reports whether an event must not arrive twice: chats and mailboxes show a campaign's report again, while others

@@ -245,3 +245,25 @@ func TestQuietChat(t *testing.T) {
 		t.Errorf("the next message arrived after %s", received)
 	}
 }
+
+// A report that is withdrawn while it is being retried is not sent again.
+func TestWithdrawnReport(t *testing.T) {
+	all := events("report", "next")
+	all[0].Campaign = "spring"
+	o := newOutbox(&statepb.Webhook{Name: "h", Url: "https://hooks.example/", Format: webhook.Generic}, all...)
+	var received []string
+	o.run(t, func(r *http.Request, _ string) (int, string) {
+		received = append(received, r.Header.Get("Suodi-Event"))
+		if len(received) > 1 {
+			return 204, ""
+		}
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		o.gone[1] = true
+		o.waiting--
+		return 503, ""
+	}, 2)
+	if got := strings.Join(received, " "); got != "report next" {
+		t.Errorf("received %s", got)
+	}
+}
