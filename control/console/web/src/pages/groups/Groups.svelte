@@ -14,7 +14,7 @@
 	import State from '../../parts/State.svelte';
 	import Code from './Code.svelte';
 	import FormDialog from '../../parts/FormDialog.svelte';
-	import { byName, isClosed, type LiveCode, type Preset } from '../../subjects/group/groups';
+	import { byName, countDue, isClosed, type LiveCode, type Preset } from '../../subjects/group/groups';
 	import Kinds from './Kinds.svelte';
 	import NewCode from './NewCode.svelte';
 	import Tabs from '../../subjects/group/Tabs.svelte';
@@ -33,7 +33,7 @@
 	const dues = (code: LiveCode) => (code.slots ?? []).filter((s) => s.due).length;
 	const open = $derived(byName(codes ?? []).filter((c) => !isClosed(c) && (!urgent || dues(c))));
 	const closed = $derived((codes ?? []).filter(isClosed));
-	const due = $derived((codes ?? []).reduce((n, c) => n + dues(c), 0));
+	const due = $derived(countDue(codes ?? []));
 
 	async function read() {
 		const { data, error: wrong } = await settle(api.GET('/v1/live-codes'));
@@ -55,8 +55,8 @@
 <Tabs {codes} />
 <header>
 	<h1>{w().title}</h1>
-	{#if due}<Button kind="bare" pressed={urgent} onclick={() => (urgent = !urgent)}>
-			<State kind="soon">{w().due(due)}</State>
+	{#if due.codes || due.crowded}<Button kind="bare" pressed={urgent} onclick={() => (urgent = !urgent)}>
+			<State kind="soon">{w().due(due.codes, due.crowded)}</State>
 		</Button>{/if}
 	{#if session.may('create-live-code') && !adding}<div class="actions">
 			<Button kind="main" icon="plus" onclick={() => (adding = true)}>{w().add}</Button>

@@ -1,4 +1,4 @@
-import { byName } from './groups';
+import { byName, countDue } from './groups';
 
 const groups = [
 	['Zeta', 'a', 1],
@@ -12,4 +12,9 @@ const got = byName(groups.map(([title, slug, n]) => ({ title, slug, n })))
 	.join();
 if (got !== '5,3,4,2,1') {
 	throw new Error(`the groups are in the order ${got}`);
+}
+
+const counted = countDue([{ slots: [{ due: true }, { due: true, crowded: true }, { due: false }] }, {}]);
+if (counted.codes !== 1 || counted.crowded !== 1) {
+	throw new Error(`got ${JSON.stringify(counted)}, want one code to replace and one group that is nearly full`);
 }

@@ -51,6 +51,13 @@ export const dueOf = (codes: LiveCode[]): { code: LiveCode; slot: Slot }[] =>
 		.filter((code) => accessOf(code) === 'open')
 		.flatMap((code) => (code.slots ?? []).filter((slot) => slot.due).map((slot) => ({ code, slot })));
 
+/** How many groups need a new code, and how many are nearly full: for those, a new code would not help. */
+export function countDue(codes: { slots?: Pick<Slot, 'due' | 'crowded'>[] | null }[]) {
+	const due = codes.flatMap((code) => code.slots ?? []).filter((slot) => slot.due);
+	const crowded = due.filter((slot) => slot.crowded).length;
+	return { codes: due.length - crowded, crowded };
+}
+
 /** Undoes the change of a live code that produced an ETag, unless it has changed since. Returns the
  * error, if any. */
 export async function takeBack({ domain, slug }: LiveCode, etag: string): Promise<unknown> {

@@ -7,7 +7,13 @@ export const groupWords = words({
 		none: 'No dynamic QR codes yet',
 		noneHow:
 			'A dynamic QR code is printed once. People who scan it see your group’s current code, which you can replace at any time.',
-		due: (n: number) => (n === 1 ? '1 group needs a code' : `${n} groups need a code`),
+		due: (codes: number, crowded: number) =>
+			[
+				codes && (codes === 1 ? '1 group needs a code' : `${codes} groups need a code`),
+				crowded && (crowded === 1 ? '1 group is nearly full' : `${crowded} groups are nearly full`),
+			]
+				.filter(Boolean)
+				.join(', '),
 		current: 'in use now',
 		following: 'next',
 		reserve: 'in reserve',
@@ -150,7 +156,8 @@ export const groupWords = words({
 		add: '新建活码',
 		none: '还没有活码',
 		noneHow: '海报上只印一个码，背后是各个群的二维码，随时可以换。',
-		due: (n: number) => `${n} 个群要上传或更换群码`,
+		due: (codes: number, crowded: number) =>
+			[codes && `${codes} 个群要上传或更换群码`, crowded && `${crowded} 个群快满了`].filter(Boolean).join('，'),
 		current: '正在用',
 		following: '下一个',
 		reserve: '备用',
