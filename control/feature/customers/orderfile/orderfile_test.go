@@ -103,7 +103,10 @@ func TestTotalsAndOwnColumns(t *testing.T) {
 		"a total above a footer": {plain + ",,150\n制表人：张三,,\n", "a 100, b 50, 4:total, 5:bad_amount"},
 		"subtotals":              {plain + ",,150\nc,@,7\n,,7\nd,@,1\ne,@,2\n,,3\n,,160\n", "a 100, b 50, c 7, d 1, e 2, 4:total, 6:total, 9:total, 10:total"},
 		"a subtotal or an item":  {"Order no,Date,Total\na,@,9\n,,9\nb,@,5\n", "a 9, b 5, 3:no_number"},
-		"merged cells":           {plain + ",,20\nc,@,7\n,,8\n", "a 100, b 70, c 15"},
+		"merged cells":           {plain + ",,20\nc,@,7\n,,8\n", "a 100, b 50, c 7, 4:no_number, 6:no_number"},
+		"a subtotal of some":     {plain + "c,@,7\n,,107\nd,@,1\n", "a 100, b 50, c 7, d 1, 5:no_number"},
+		"a subtotal with a name": {withItems + ",,Week 1 total,140\nc,@,Tea,7\n", "a 100, b 50, c 7, 4:no_number"},
+		"merged items":           {withItems + ",,Pot,20\nc,@,Tea,7\n", "a 100, b 70, c 7"},
 		"a subtotal of the paid": {"Order no,Date,Total,Status\na,@,9,paid\nb,@,5,unpaid\nc,@,2,paid\n,,11,\nd,@,1,paid\n", "a 9, c 2, d 1, 5:total, 3:unpaid"},
 		"totals by currency": {
 			"Order no,Date,Total,Currency\na,@,9,EUR\nb,@,5,USD\nc,@,2,EUR\n,,11,EUR\n,,5,USD\n", "a 9 EUR, b 5 USD, c 2 EUR, 5:total, 6:total",
@@ -122,6 +125,19 @@ func TestTotalsAndOwnColumns(t *testing.T) {
 		} else if got := summary(table); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+// Once somebody has said that rows are items, those without a number join the order above, unless they look like sums.
+func TestUnnamedItems(t *testing.T) {
+	t.Parallel()
+	file := strings.ReplaceAll("Order no,Date,Total\na,@,100\nb,@,50\n,,20\nc,@,7\n,,165\nd,@,1\n", "@", "2026-12-01")
+	table, err := orderfile.Read(t.Context(), []byte(file), orderfile.Options{Amounts: orderfile.PerItem})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := summary(table); got != "a 100, b 70, c 7, d 1, 6:no_number" {
+		t.Error(got)
 	}
 }
 

@@ -2,6 +2,7 @@ package orderfile
 
 import (
 	"cmp"
+	"regexp"
 
 	"suodi/control/protocol/link"
 )
@@ -94,10 +95,15 @@ func (r *reader) placeUnnumbered(row *row, above *group, atEnd bool) *group {
 	case above == nil || !r.isMergedWith(row, above.rows[0]):
 		wrong := link.Refuse("order", "", "is missing", "give each row its order number, so that it counts once")
 		r.skip(Skip{Line: row.line, Reason: NoNumber, Err: wrong})
-	case isItem && summed < 2, !isItem && summed == 0 && r.mayBeUnnamedItem(atEnd):
+	case isItem && summed < 2 && !mentionsTotal.MatchString(r.layout.cell(row, ItemField)),
+		!isItem && summed == 0 && r.mayBeUnnamedItem(row, above, atEnd):
 		r.sums.hasMerged = true
 		r.join(above, row)
 		return above
+	case !r.layout.has(ItemField) && r.options.Amounts != PerItem:
+		wrong := link.Refuse("order", "", "is missing",
+			"delete the row if it is a total; if it is an item of the order above, say that each row is an item")
+		r.skip(Skip{Line: row.line, Reason: NoNumber, Err: wrong})
 	default:
 		wrong := link.Refuse("order", "", "is missing", "delete the row if it is a total, or else give it its order number")
 		r.skip(Skip{Line: row.line, Reason: NoNumber, Err: wrong})
@@ -117,8 +123,15 @@ func (r *reader) isTotal(row *row, summed int, atEnd bool) bool {
 	return summed == 1 && !r.sums.hasMerged && (atEnd || r.sums.hasTotals)
 }
 
-// mayBeUnnamedItem reports whether a row that names no item is taken for one. It is not where totals are to
-// be expected.
-func (r *reader) mayBeUnnamedItem(atEnd bool) bool {
+// mentionsTotal matches what a subtotal may have in the column of items, such as "Week 1 total" or 门店小计.
+var mentionsTotal = regexp.MustCompile(`(?i)\b(sub-?)?totals?\b|summe\b|小 *[计計]|合 *[计計]|[总總] *[计計]|汇总|共计`)
+
+// mayBeUnnamedItem reports whether a row that names no item is taken for one. Nothing in it tells it from a subtotal
+// that leaves out some orders, so somebody must have said that rows are items. Even then it is not where totals are to
+// be expected, nor if it is as large as one.
+func (r *reader) mayBeUnnamedItem(row *row, above *group, atEnd bool) bool {
+	if r.options.Amounts != PerItem || above.tallies != nil && above.tallies.section.isMostlyIn(r.roughValue(row)) {
+		return false
+	}
 	return !r.layout.has(ItemField) && !r.sums.hasTotals && (!atEnd || r.sums.hasMerged)
 }

@@ -38,7 +38,7 @@
 	{#if answers.day || plan?.undated || has('no_date')}
 		<Field label={w().day} type="date" bind:value={answers.day} />
 	{/if}
-	{#if answers.rows || plan?.joined}
+	{#if answers.rows || plan?.joined || has('no_number')}
 		<Choice
 			label={w().extent}
 			options={optionsOf(w().extents)}
