@@ -64,6 +64,39 @@ func TestImportSaysWhatChanges(t *testing.T) {
 	n.undoImport(2).want(200).is(2, "restored")
 }
 
+// An order that was closed with a refund is among the refunds, whether it was imported before that or not.
+func TestClosedOrdersAreRefunds(t *testing.T) {
+	t.Parallel()
+	const closed = "1,DAY,V1,100,100,交易关闭,\n2,DAY,V2,0,30,交易关闭,\n3,DAY,V3,7,,交易关闭,\n"
+	for _, earlier := range []string{"4,DAY,V4,5,,交易完成,\n", "1,DAY,V1,100,,交易完成,\n2,DAY,V2,30,,交易完成,\n"} {
+		n := open(t)
+		n.table("", earlier).want(200)
+		for range 2 {
+			n.table("", closed).want(200).is(0, "orders").is(3, "skipped", 0, "count")
+			n.do("GET", "/v1/results?days=60", "").want(200).
+				is(2, "refunds", "full").is(130, "refunds", "values", 0, "amount")
+		}
+	}
+}
+
+// Preview, import, campaign and report all say that orders without a click id reach no campaign.
+func TestOrdersWithoutClickAreNamed(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.do("POST", "/v1/links", `{"slug":"tea","url":"https://example.org/"}`).want(201)
+	n.do("PUT", "/v1/campaigns/tea", `{"links":["go.example.com/tea"]}`).want(200)
+	const results = "/v1/results?saved=tea&days=60"
+	n.do("GET", results, "").want(200).is(nil, "uncredited")
+	for _, query := range []string{"?dry_run=true", ""} {
+		n.table(query, "1,DAY,V1,100,,交易完成,\n2,DAY,V2,20,,交易完成,\n").want(200).is(2, "without_click")
+	}
+	answer := n.do("GET", results, "").want(200).is(0, "now", "orders").is(true, "uncredited")
+	if said := strings.Count(string(answer.body), "have no click id"); said != 2 {
+		t.Errorf("it is said %d times, want once in the notes and once in the report", said)
+	}
+	n.do("GET", "/v1/results?days=21", "").want(200).is(nil, "uncredited").is(120, "days", 0, "values", 0, "amount")
+}
+
 func TestTiersNameOtherCurrencies(t *testing.T) {
 	t.Parallel()
 	n := open(t)

@@ -932,11 +932,13 @@ type CustomersInput struct {
 }
 
 type Day struct {
-	Bots     int    `json:"bots"`
-	Day      string `json:"day"`
-	Orders   int    `json:"orders"`
-	People   int    `json:"people"`
-	Visitors int    `json:"visitors,omitempty"`
+	Bots   int    `json:"bots"`
+	Day    string `json:"day"`
+	Orders int    `json:"orders"`
+	People int    `json:"people"`
+	// Value of the orders after refunds, by currency; absent in days_before.
+	Values   []Value `json:"values,omitempty"`
+	Visitors int     `json:"visitors,omitempty"`
 	// Visitors are an estimate.
 	VisitorsEstimated bool `json:"visitors_estimated,omitempty"`
 }
@@ -1917,6 +1919,9 @@ type ImportConversionsResult struct {
 	UnknownStates []UnknownText `json:"unknown_states"`
 	// How many orders the table credits to a partner.
 	WithPartner int `json:"with_partner"`
+	// How many of the orders that count have no click id. They count for a link or a
+	// campaign only if their customer last came through it.
+	WithoutClick int `json:"without_click"`
 	// Number of invalid rows, which are skipped.
 	Wrong int `json:"wrong"`
 }
@@ -3538,6 +3543,8 @@ type Payloads struct {
 type Place struct {
 	// Clicks by bots, not included in "people".
 	Bots int `json:"bots"`
+	// When the link was created; absent: it was deleted.
+	CreatedAt *time.Time `json:"created_at,omitempty"`
 	// Average number of distinct people per day of the period; absent: unknown, or less
 	// than one.
 	DailyVisitors int `json:"daily_visitors,omitempty"`
@@ -3558,7 +3565,8 @@ type Place struct {
 	Slug   string `json:"slug"`
 	// One of live, soon, paused, ended, broken.
 	State string `json:"state"`
-	// Title of the link, or its slug if it has none; shared pages leave out the slug.
+	// Title of the link, or its slug if it has none. In place of the slug, shared pages
+	// have its utm_source and utm_medium, or nothing.
 	Title string `json:"title"`
 	// How many of these orders were reported only by browsers or postbacks.
 	Unconfirmed int `json:"unconfirmed,omitempty"`
@@ -4148,6 +4156,9 @@ type Results struct {
 	To string `json:"to"`
 	// Links whose visitors are split between several destinations.
 	Trials []Comparison `json:"trials"`
+	// On these days, the campaign's domains had orders that came without a click. They are
+	// not in its figures.
+	Uncredited bool `json:"uncredited,omitempty"`
 	// The period ends today, so the last day of "before" counts only up to the present
 	// hour, too.
 	UpToHour bool `json:"up_to_hour,omitempty"`

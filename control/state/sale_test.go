@@ -118,7 +118,7 @@ func TestSumSales(t *testing.T) {
 			}
 			return nil
 		})
-		if slices.Max(sum.GetDelays()) != 0 || slices.ContainsFunc(daily, func(of state.DaySum) bool { return of != state.DaySum{} }) {
+		if slices.Max(sum.GetDelays()) != 0 || slices.ContainsFunc(daily, func(of state.DaySum) bool { return of.Orders != 0 || of.ByBots != 0 }) {
 			t.Errorf("left are %v, %v", sum.GetDelays(), daily)
 		}
 		return err

@@ -121,7 +121,18 @@ type LinkSum struct {
 }
 
 // DaySum is how many sales there were on a day, and how many of their clicks were taken for a bot's.
-type DaySum struct{ Orders, ByBots int64 }
+type DaySum struct {
+	Orders, ByBots int64
+	// Values are what they are worth, in thousandths by currency.
+	Values map[string]int64
+}
+
+func (d *DaySum) addValue(currency string, value int64) {
+	if d.Values == nil {
+		d.Values = map[string]int64{}
+	}
+	d.Values[currency] = AddValue(d.Values[currency], value)
+}
 
 // SumSales adds up the sales from one day to another, inclusive, that came from the links and campaigns that of accepts: by
 // link, route and currency, and how many there were on each day. Sales that were paid back are in none. Visitors choose how
@@ -160,12 +171,13 @@ func SumSales(ctx context.Context, r raftstore.Reader, from, to clicks.Day, of f
 		if sum == nil {
 			continue
 		}
-		orders, bots := sum.GetOrders(), sum.GetByBots()
+		orders, bots, value := sum.GetOrders(), sum.GetByBots(), sum.GetValue()
 		if err := addStored(sum, item.Value); err != nil {
 			return nil, nil, fmt.Errorf("state key %q: %w", item.Key, err)
 		}
 		day := &daily[clicks.Day(binary.BigEndian.Uint16(item.Key[2:]))-from]
 		day.Orders, day.ByBots = day.Orders+sum.GetOrders()-orders, day.ByBots+sum.GetByBots()-bots
+		day.addValue(sum.GetCurrency(), sum.GetValue()-value)
 	}
 	return sums, daily, nil
 }

@@ -21,7 +21,7 @@ var reasons = map[string]string{
 	"refunded":         "refunded",
 	"unknown_state":    "unknown state (--state)",
 	"unclear_refund":   "partly refunded, without an amount",
-	"no_number":        "no order number (--column)",
+	"no_number":        "no order number (--column, --rows)",
 	"no_date":          "no date (--day)",
 	"bad_date":         "unreadable date",
 	"ambiguous_date":   "day or month first? (--dates)",
@@ -125,6 +125,7 @@ func remarks(r *client.ImportConversionsResult) (lines []string) {
 	}
 	remark(r.Undated, "order", "no date, so that of the import is used (--day)")
 	remark(r.Anonymous, "order", "counted without a customer, whose number is hidden or no id")
+	remark(r.WithoutClick, "order", "no click id, so in a campaign only if the customer last came through its links")
 	remark(r.WithPartner, "order", "credited to a partner")
 	for _, state := range r.UnknownStates {
 		remark(state.Orders, "order", "to count them, pass --state "+output.ShellQuote(state.Text+"=paid"))

@@ -62,6 +62,8 @@ type importConversionsOutput struct {
 		Anonymous   int `json:"anonymous" doc:"How many orders count without their customer, whose cell is not an id."`
 		WithPartner int `json:"with_partner" doc:"How many orders the table credits to a partner."`
 
+		WithoutClick int `json:"without_click" doc:"How many of the orders that count have no click id. They count for a link or a campaign only if their customer last came through it."`
+
 		Deducted     []campaign.Value `json:"deducted" doc:"What the table's refunds and cancellations newly take from orders that had been reported before, by currency."`
 		Corrected    int              `json:"corrected" doc:"Number of orders that a browser had reported with another amount, which the table's replaces."`
 		StillCounted int              `json:"still_counted" doc:"Number of orders that are left out as unpaid, but had been reported before and go on counting."`
@@ -92,6 +94,7 @@ func showPlan(ctx context.Context, table *orderfile.Table, plan *orders.Plan) *i
 		plan.Deducted,
 	), plan.Corrected, plan.StillCounted
 	body.Undated, body.Anonymous, body.WithPartner = plan.Undated, plan.Anonymous, plan.WithPartner
+	body.WithoutClick = plan.WithoutClick
 	body.UnknownPartners = mostFrequent(plan.UnknownPartners)
 	body.Accepted, body.Known = plan.ValidRows, plan.KnownRows
 	body.Rows, body.Joined, body.Amounts = string(table.Amounts), table.Joined, table.AmountExample

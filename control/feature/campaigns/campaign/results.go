@@ -25,6 +25,8 @@ type Results struct {
 	Scope Scope    `json:"scope" doc:"Place and filter that the figures are limited to."`
 	Notes []string `json:"notes" doc:"The scope in the reader's language, and what else the figures lack or include. Show these sentences wherever the figures go."`
 
+	Uncredited bool `json:"uncredited,omitempty" doc:"On these days, the campaign's domains had orders that came without a click. They are not in its figures."`
+
 	Coverage float64  `json:"coverage" doc:"Share of the clicks and orders that the figures are based on, from 0 to 1. Filters miss clicks without details, which are kept only for a limited time, and, if there are very many orders, the oldest ones. For very many links and days, some links may be missing."`
 	Goal     *Goal    `json:"goal,omitempty" doc:"The campaign's goal, always counted without the filter; absent: there is none."`
 	Now      Sum      `json:"now"`
@@ -90,13 +92,15 @@ func ValuesOf(money map[string]int64) []Value {
 type Place struct {
 	Domain string `json:"domain"`
 	Slug   string `json:"slug"`
-	Title  string `json:"title" doc:"Title of the link, or its slug if it has none; shared pages leave out the slug."`
+	Title  string `json:"title" doc:"Title of the link, or its slug if it has none. In place of the slug, shared pages have its utm_source and utm_medium, or nothing."`
 	Kind   string `json:"kind" enum:"link,poster,group" doc:"poster: utm_medium or a tag says that it is printed. group: it is a live code."`
 	State  string `json:"state" enum:"live,soon,paused,ended,broken"`
 
 	Opens        *time.Time `json:"opens,omitempty" doc:"When the link opens; absent unless state is soon."`
 	LacksClickID bool       `json:"unlinked,omitempty" doc:"Its destination does not get the click's id, so no orders can be credited to it: see click_parameter."`
 	IsPartners   bool       `json:"-"` // It is a partner's link.
+	Channel      string     `json:"-"` // Its utm_source and utm_medium, which shared pages show anyway.
+	CreatedAt    *time.Time `json:"created_at,omitempty" doc:"When the link was created; absent: it was deleted."`
 	Sum
 	Days    []uint64 `json:"days" doc:"People's clicks on each day, for at most 100 links. Only the last 62 days are kept, so the list ends with the period, but may begin later."`
 	Minutes *int     `json:"minutes_to_order,omitempty" doc:"Half of its orders came within this many minutes of the click."`
@@ -128,6 +132,8 @@ type Day struct {
 	Estimated bool   `json:"visitors_estimated,omitempty" doc:"Visitors are an estimate."`
 	Bots      uint64 `json:"bots"`
 	Orders    uint64 `json:"orders"`
+
+	Values []Value `json:"values,omitempty" doc:"Value of the orders after refunds, by currency; absent in days_before."`
 }
 
 // Step is something to be done.
@@ -195,7 +201,7 @@ func (r *Results) Share() {
 	for i := range r.Links {
 		p := &r.Links[i]
 		if p.Title == p.Slug {
-			p.Title = ""
+			p.Title = p.Channel
 		}
 		if r.Title == p.Slug {
 			r.Title = ""
@@ -209,6 +215,9 @@ func (r *Results) HideValues() {
 	r.Now.Values, r.Before.Values = []Value{}, []Value{}
 	for i := range r.Links {
 		r.Links[i].Values = []Value{}
+	}
+	for i := range r.Days {
+		r.Days[i].Values = nil
 	}
 	for i := range r.Posters {
 		r.Posters[i].Values = []Value{}

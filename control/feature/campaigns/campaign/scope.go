@@ -24,7 +24,7 @@ func (s *Scope) IsFiltered() bool { return len(s.Filter) > 0 }
 // Limits returns a sentence for each way in which the results are not the whole that their title suggests.
 func (r *Results) Limits(chinese bool) []string {
 	w := newWords(chinese)
-	return withoutEmpty([]string{w.place(&r.Scope), w.filter(&r.Scope), w.outside(r), w.coverage(r)})
+	return withoutEmpty([]string{w.place(&r.Scope), w.filter(&r.Scope), w.outside(r), w.coverage(r), w.unclicked(r)})
 }
 
 func (w words) place(s *Scope) string {
@@ -114,6 +114,17 @@ func (w words) coverage(r *Results) string {
 		return ""
 	}
 	return w.say("这些数字只涵盖 %d%% 的访问。", "These figures cover only %d%% of the clicks.", int(100*r.Coverage))
+}
+
+// unclicked says so if the shop has orders that may be owed to a campaign, but cannot be credited to it.
+func (w words) unclicked(r *Results) string {
+	if !r.Uncredited {
+		return ""
+	}
+	return w.say(
+		"这几天另有订单没有点击编号，不知道从哪条短链来，没有算进活动。",
+		"Other orders of these days have no click id, so their link is unknown, and they do not count for the campaign.",
+	)
 }
 
 // isIncomplete reports whether the figures lack a noticeable part of the clicks.

@@ -17,3 +17,21 @@ func TestShareHidesSlugsOfGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestShareNamesUntitledLinks(t *testing.T) {
+	t.Parallel()
+	results := campaign.Results{Links: []campaign.Place{{Slug: "secret", Title: "secret", Channel: "newsletter · mail"}}}
+	results.Share()
+	if got := results.Links[0].Title; got != "newsletter · mail" {
+		t.Errorf("it is called %q", got)
+	}
+}
+
+func TestHiddenValuesAreNotInDays(t *testing.T) {
+	t.Parallel()
+	results := campaign.Results{Days: []campaign.Day{{Values: []campaign.Value{{Currency: "EUR", Amount: 5}}}}}
+	results.HideValues()
+	if left := results.Days[0].Values; len(left) > 0 {
+		t.Errorf("left are %v", left)
+	}
+}

@@ -216,7 +216,7 @@ func (w words) goal(r *Results) string {
 
 // uncredited says which orders count, where a campaign that aims at orders has none: the shop may well have some.
 func (w words) uncredited(r *Results) string {
-	if r.Goal == nil || r.Goal.Of != ofOrders || r.Goal.Reached > 0 || r.Starts != "" {
+	if r.Goal == nil || r.Goal.Of != ofOrders || r.Goal.Reached > 0 || r.Starts != "" || r.Uncredited {
 		return ""
 	}
 	return w.say(

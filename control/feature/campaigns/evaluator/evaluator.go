@@ -62,6 +62,7 @@ type evaluation struct {
 	places        map[link.Key]*place
 	routeEarnings map[link.Key]map[string]*earnings // by link and route
 	valueEarnings map[state.SoldBy]*earnings        // by the properties of clicks; nil: there are too many orders
+	ordered       *orderQuery                       // has been asked about every link with orders
 	names         *valueNames
 	posters       posterList
 }
@@ -113,6 +114,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, r raftstore.Reader, request Re
 		work.judgeTrials,
 		work.listSteps,
 		work.listOtherLinks,
+		work.noteUncredited,
 	} {
 		if err := errors.Join(stage(ctx), ctx.Err()); err != nil {
 			return nil, err

@@ -78,7 +78,7 @@ func (e *evaluation) wholeCampaign(ctx context.Context) (*question.Question, []c
 	if err != nil {
 		return nil, nil, err
 	}
-	err = e.countOrders(ctx, whole, days, func(link.Key, *statepb.SaleSum) {})
+	_, err = e.countOrders(ctx, e.ordersOf(whole, len(days)), days, func(link.Key, *statepb.SaleSum) {})
 	return whole, days, err
 }
 

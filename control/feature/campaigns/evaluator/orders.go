@@ -31,7 +31,8 @@ func (e *evaluation) addOrders(ctx context.Context) error {
 	var comparison errgroup.Group
 	comparison.Go(func() error { return e.countOrdersBefore(ctx, &totalBefore) })
 	byLink := map[link.Key]*earnings{}
-	err := e.countOrders(ctx, e.asked, e.results.Days, func(key link.Key, sum *statepb.SaleSum) {
+	e.ordered = e.ordersOf(e.asked, len(e.results.Days))
+	money, err := e.countOrders(ctx, e.ordered, e.results.Days, func(key link.Key, sum *statepb.SaleSum) {
 		total.add(sum)
 		if key.Slug == "" {
 			return // These orders came without a click.
@@ -45,6 +46,9 @@ func (e *evaluation) addOrders(ctx context.Context) error {
 	if err := cmp.Or(err, comparison.Wait()); err != nil {
 		return err
 	}
+	for i := range money {
+		e.results.Days[i].Values = campaign.ValuesOf(money[i])
+	}
 	total.enter(&e.results.Now)
 	totalBefore.enter(&e.results.Before)
 	e.results.Minutes = total.medianMinutes()
@@ -56,7 +60,8 @@ func (e *evaluation) countOrdersBefore(ctx context.Context, total *earnings) err
 	days := e.comparedDays()
 	add := func(_ link.Key, sum *statepb.SaleSum) { total.add(sum) }
 	if !e.results.UpToHour {
-		return e.countOrders(ctx, e.before, days, add)
+		_, err := e.countOrders(ctx, e.ordersOf(e.before, len(days)), days, add)
+		return err
 	}
 	err := e.addOrdersUntil(e.comparedUntil(), days, total)
 	if errors.Is(err, state.ErrTooManySales) { // No comparison is better than a wrong one.
@@ -67,7 +72,22 @@ func (e *evaluation) countOrdersBefore(ctx context.Context, total *earnings) err
 	if err != nil {
 		return err
 	}
-	return e.countOrders(ctx, e.before, days[:len(days)-1], add)
+	whole := days[:len(days)-1]
+	_, err = e.countOrders(ctx, e.ordersOf(e.before, len(whole)), whole, add)
+	return err
+}
+
+// noteUncredited says whether a domain of the campaign's links had orders without a click, which it does not count.
+func (e *evaluation) noteUncredited(context.Context) error {
+	if e.saved == nil {
+		return nil
+	}
+	for key := range e.places {
+		if credit, hasOrders := e.ordered.credits[link.Key{Domain: key.Domain}]; hasOrders && !credit.Counts {
+			e.results.Uncredited = true
+		}
+	}
+	return nil
 }
 
 // preloadSellingLinks reads the links with orders on the first day at once: most links that sell do so on all days.
@@ -127,13 +147,26 @@ func (e *evaluation) countDeleted(ctx context.Context, p *place) error {
 	return err
 }
 
-// countOrders adds a question's orders to its first days, and calls yield with their sums.
-func (e *evaluation) countOrders(ctx context.Context, q *question.Question, days []campaign.Day, yield saleFunc) error {
-	if len(days) == 0 {
-		return nil
+// dailyMoney is the value of each day's orders, in thousandths by currency.
+type dailyMoney []map[string]int64
+
+// add adds a value to the day with an index, as addToDay adds orders.
+func (m dailyMoney) add(index int, currency string, value int64) {
+	index = min(index, len(m)-1)
+	if m[index] == nil {
+		m[index] = map[string]int64{}
 	}
-	query := e.ordersOf(q, len(days))
-	if q.Filter.Selects() {
+	m[index][currency] = state.AddValue(m[index][currency], value)
+}
+
+// countOrders adds a query's orders to its days, calls yield with their sums, and returns their value.
+func (e *evaluation) countOrders(
+	ctx context.Context, query *orderQuery, days []campaign.Day, yield saleFunc,
+) (dailyMoney, error) {
+	if len(days) == 0 {
+		return nil, nil
+	}
+	if query.Filter.Selects() {
 		return e.countFilteredOrders(ctx, query, days, yield)
 	}
 	counts := func(key link.Key, utmCampaign string) (bool, error) {
@@ -142,34 +175,40 @@ func (e *evaluation) countOrders(ctx context.Context, q *question.Question, days
 	}
 	sums, daily, err := state.SumSales(ctx, e.reader, query.From, query.lastDay, counts)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	money := make(dailyMoney, len(days))
 	for i, sum := range daily {
 		addToDay(days, i, sum.Orders, sum.ByBots)
+		for currency, value := range sum.Values {
+			money.add(i, currency, value)
+		}
 	}
 	for _, sum := range sums {
 		yield(query.credits[sum.Key].Key, sum.SaleSum)
 	}
-	return nil
+	return money, nil
 }
 
 // countFilteredOrders is countOrders for a question about properties of clicks, which only single orders have.
 func (e *evaluation) countFilteredOrders(
 	ctx context.Context, query *orderQuery, days []campaign.Day, yield saleFunc,
-) error {
+) (dailyMoney, error) {
 	sold, _, err := e.sold.read(ctx, e.reader, query)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	money := make(dailyMoney, len(days))
 	for _, day := range sold {
 		for by, sum := range day.By {
 			if by.Dimension == clicks.Slug {
 				addToDay(days, int(day.Day-query.From), sum.GetOrders(), sum.GetByBots())
+				money.add(int(day.Day-query.From), sum.GetCurrency(), sum.GetValue())
 				yield(query.credits[by.Link].Key, sum)
 			}
 		}
 	}
-	return nil
+	return money, nil
 }
 
 // addToDay adds orders to the day with an index. Those of a domain where it is tomorrow already go to the last day.

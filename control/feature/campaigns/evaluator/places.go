@@ -92,6 +92,8 @@ func newPlace(key link.Key, l *link.Link, now time.Time) (*place, error) {
 	}
 	p.linkID = id
 	p.Title = cmp.Or(l.Title, string(l.Slug))
+	p.Channel = channelOf(l)
+	p.CreatedAt = &l.CreatedAt
 	p.Kind = kindOf(l)
 	p.State = stateOf(l, now)
 	p.LacksClickID = l.ClickParameter == "" && l.Live == nil

@@ -8,6 +8,7 @@ import (
 
 	"suodi/control/feature/campaigns/campaign"
 	"suodi/control/feature/stats/question"
+	"suodi/control/protocol/link"
 )
 
 // breakDownByUTM adds up the links by the utm_source and by the utm_medium that they send their visitors on with.
@@ -46,4 +47,10 @@ func (e *evaluation) utmBreakdown(parameter string) campaign.Breakdown {
 		breakdown.Other -= min(breakdown.Other, portion.People)
 	}
 	return breakdown
+}
+
+// channelOf names a link by its utm_source and utm_medium; empty: it has neither.
+func channelOf(l *link.Link) string {
+	values := []string{question.UTMOf(l, question.UTMSource), question.UTMOf(l, question.UTMMedium)}
+	return strings.Join(slices.DeleteFunc(values, func(value string) bool { return value == "" }), " · ")
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/sales"
@@ -19,6 +20,8 @@ type entry struct {
 	value, refunded int64
 	hasValue        bool
 	currency        string
+	// paidBack says that one of its states speaks of a refund, whatever the others say.
+	paidBack bool
 	status
 }
 
@@ -76,10 +79,13 @@ func (r *reader) orderOf(g *group) (Order, *Skip) {
 		Domain:   r.layout.first(rows, DomainField),
 	}
 	order.Report.Customer, order.Anonymous = r.customerOf(rows)
-	if money.cancelled { // It only names an order, which keeps its time.
+	skip = r.setTime(&order.Report, r.layout.first(rows, DateField))
+	if money.cancelled && (skip != nil || money.refunded == 0) { // It only names an order, which keeps its time.
+		order.Report.Value, order.Report.Refunded = 0, 0
+		order.Report.At, order.Report.Latest = time.Time{}, time.Time{}
 		return order, nil
 	}
-	return order, r.setTime(&order.Report, r.layout.first(rows, DateField))
+	return order, skip
 }
 
 func (r *reader) entriesOf(g *group) ([]entry, *Skip) {
@@ -93,6 +99,7 @@ func (r *reader) entriesOf(g *group) ([]entry, *Skip) {
 			return nil, skip
 		}
 		e.status = r.statusOf(row)
+		e.paidBack = r.speaksOfRefund(row)
 		hasState := r.layout.cell(row, StateField) != ""
 		switch {
 		case hasState || !r.hasStates || e.state == StateCancelled:
@@ -207,7 +214,7 @@ func (r *reader) balanceOf(entries []entry) (balance, *Skip) {
 	paid := slices.DeleteFunc(slices.Clone(items), func(e entry) bool { return e.state >= StateUnpaid })
 	switch {
 	case len(paid) == 0 && slices.ContainsFunc(items, isCancelled):
-		return balance{cancelled: true}, nil
+		return r.closedBalance(items, returned), nil
 	case len(paid) == 0:
 		return balance{}, &Skip{Reason: Unpaid}
 	}
@@ -217,6 +224,26 @@ func (r *reader) balanceOf(entries []entry) (balance, *Skip) {
 	money, skip := r.sumOf(items, paid)
 	money.refunded = max(money.refunded, returned)
 	return money, skip
+}
+
+// closedBalance returns the money of an order that was closed. One with a refund had been paid, and all of it goes
+// back, just as if it had been reported before it was closed.
+func (r *reader) closedBalance(items []entry, returned int64) balance {
+	value, refunded, paidBack := int64(0), int64(0), returned > 0
+	for _, e := range items {
+		if r.table.Amounts == PerItem {
+			value += max(e.value, 0)
+		} else {
+			value = max(value, e.value)
+		}
+		refunded = r.addRefund(refunded, e.refunded)
+		paidBack = paidBack || e.paidBack || hasRefund(e)
+	}
+	if !paidBack {
+		return balance{cancelled: true}
+	}
+	whole := max(value, refunded, returned) // Some shops show nothing as paid once it has gone back.
+	return balance{value: whole, refunded: whole, cancelled: true}
 }
 
 // checkAgreement refuses an order without an amount, or whose rows have several currencies.

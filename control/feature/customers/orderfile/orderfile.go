@@ -71,7 +71,8 @@ type Order struct {
 	Written string
 	// Partner is what the table calls the partner who brought it.
 	Partner string
-	// Cancelled says that it does not count, and that it no longer does if it was reported earlier.
+	// Cancelled says that it does not count, and that it no longer does if it was reported earlier. If it had been
+	// paid, the report has its amount, and as much as refunded.
 	Cancelled bool
 	// Anonymous says that its customer's cell is not an id, such as a phone number that was not hashed.
 	Anonymous bool

@@ -31,6 +31,7 @@ const (
 	partlyRefundedWords = `partial(ly)?(refund(ed)?|returned)|(已)?部分(退款|退货)(成功|完成)?|teilweiseerstattet|teilerstattet`
 	refundedWords       = `(wc|fully)?refunded|returned|reversed|chargeback|disputelost|已(全额)?退(款|货|货退款)|` +
 		`(全额|全部|退货)?退款(成功|完成|完毕)|(全额|全部)退款|(zurück|rück)?erstattet|remboursée?|reembolsado`
+	closedByRefund = `付款以后用户退款成功交易自动关闭`
 	// pendingRefundWords say that money may go back, but has not.
 	pendingRefundWords = `(部分|全额)?退款中|售后中|维权中|(售后|退款)处理中|退款(关闭|失败|取消|撤销|申请中)|售后(关闭|取消|撤销)|` +
 		`申请退款|买家已经申请退款等待卖家同意|卖家已经同意退款等待买家退货|买家已经退货等待卖家确认收货|卖家拒绝退款|refund(requested|pending)`
@@ -51,7 +52,7 @@ var orderStates = []stateWords{
 		`requires(paymentmethod|action|capture|confirmation)|(等)?待(买家)?(付款|支付)|未(付款|支付)|(支付|付款|交易)失败|`+
 		`unbezahlt|ausstehend|zahlungausstehend|fehlgeschlagen|inwartestellung`),
 	wordsOf(StateCancelled, `(wc)?cancell?ed|void(ed)?|(交易|订单)?(已)?(关闭|取消|作废)|`+
-		`付款以前卖家或买家主动关闭交易|付款以后用户退款成功交易自动关闭|storniert|abgebrochen|annulée?|cancelado`),
+		`付款以前卖家或买家主动关闭交易|`+closedByRefund+`|storniert|abgebrochen|annulée?|cancelado`),
 }
 
 // refundStates are for columns with the state of a refund, where "completed" means that the money is gone.
@@ -128,4 +129,21 @@ func (r *reader) statusOf(row *row) status {
 		worst.state = StateCancelled
 	}
 	return worst
+}
+
+// speaksOfRefund reports whether any state of a row says that money went back.
+func (r *reader) speaksOfRefund(row *row) bool {
+	for _, field := range []Field{StateField, RefundStateField} {
+		for _, place := range r.layout.places[field] {
+			text := row.cells[place]
+			state := r.stateOf(text, field)
+			if state == StateRefunded || state == statePartlyRefunded {
+				return true
+			}
+			if state == StateCancelled && keyOf(text) == closedByRefund {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -37,6 +37,8 @@ type Plan struct {
 	Known, Differing int
 	// Of the orders that count: how many have no time, no customer although the table names one, and a partner.
 	Undated, Anonymous, WithPartner int
+	// WithoutClick is how many of the orders that count have no click id, in the table or from an earlier report.
+	WithoutClick int
 	// TakenBack is how many stored orders no longer count afterwards.
 	TakenBack int
 	// Deducted is what the table's refunds and cancellations newly take from stored orders, like Sums.
@@ -186,6 +188,8 @@ func (p *Plan) add(order checkedOrder, stored state.StoredSale, partners partner
 	}
 	counted := old != nil && !isRefunded(old)
 	switch {
+	case order.Cancelled && old == nil && isRefunded(sale): // It belongs among the refunds, as one that closes later.
+		p.skip(order.Order, orderfile.Closed, nil)
 	case order.Cancelled:
 		p.skip(order.Order, orderfile.Closed, nil)
 		if !counted {
@@ -246,6 +250,9 @@ func (p *Plan) count(order checkedOrder, old *feedpb.Sale) {
 	}
 	if order.Anonymous {
 		p.Anonymous++
+	}
+	if len(sale.GetClick()) == 0 && len(old.GetClick()) == 0 {
+		p.WithoutClick++
 	}
 	if old == nil {
 		return

@@ -28,6 +28,7 @@
 			plan.still_counted && w().stillCounted(plan.still_counted),
 			plan.joined && (plan.rows === 'items' ? w().items(plan.joined) : w().repeats(plan.joined)),
 			plan.anonymous && w().anonymous(plan.anonymous),
+			plan.without_click && w().withoutClick(plan.without_click),
 			plan.with_partner && w().withPartner(plan.with_partner),
 			partners.length && w().unknownPartners(listed(partners)),
 			plan.orders && !plan.columns?.some(({ field }) => field === 'value') && w().noValue,

@@ -49,6 +49,8 @@ export const importWords = words({
 		repeats: (n: number) => `Part of an order above, whose amount counts once: ${counted(n, 'row')}.`,
 		anonymous: (n: number) =>
 			`Counted without a customer, because the phone number is hidden, has an extension or was rounded by a spreadsheet: ${orders(n)}.`,
+		withoutClick: (n: number) =>
+			`Without a click id (the column sclid): ${orders(n)}. They count in the results of all links, but for a link or a campaign only if their customer last came through it.`,
 		withPartner: (n: number) => `Credited to a partner: ${orders(n)}.`,
 		unknownPartners: (names: string) =>
 			`No commission for names that are not among your partners: ${names}. Add them under Partners, and import the file again.`,
@@ -149,6 +151,8 @@ export const importWords = words({
 		repeats: (n: number) => `有 ${number(n)} 行和上面是同一订单，金额只算一次。`,
 		anonymous: (n: number) =>
 			`有 ${number(n)} 单的手机号带星号、分机号，或被表格软件改成了 1.38E+10，认不出是谁：订单照算，但不归任何客户。`,
+		withoutClick: (n: number) =>
+			`有 ${number(n)} 单没有点击编号（sclid 列）：会算在全部短链的数据里；只有客户上一次是从某条短链来的，才算给那条短链和它的活动。`,
 		withPartner: (n: number) => `有 ${number(n)} 单算推荐人的。`,
 		unknownPartners: (names: string) =>
 			`这些人不在推荐人里，没有佣金：${names}。先到“推广联盟”添加，再导入一次就有了。`,

@@ -1,6 +1,8 @@
 <script lang="ts">
 	import { onMount } from 'svelte';
+	import { api, type Schemas } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
+	import { settle } from '../../api/settle';
 	import { keepWork, recallWork } from '../../app/draft';
 	import { session } from '../../app/session.svelte';
 	import { keepFresh } from '../../app/visible';
@@ -10,6 +12,7 @@
 	import Road from '../../parts/Road.svelte';
 	import { day, escapeControls, moment, number, percent, weekday } from '../../text/format';
 	import { toField } from '../../text/local';
+	import { all as amounts } from '../../text/money';
 	import { partnerNoticeWords } from '../../text/partnerNoticeWords';
 	import { editPath, slotPath } from '../../subjects/group/groups';
 	import { replaceWords } from '../../subjects/group/replaceWords';
@@ -36,6 +39,7 @@
 	let loaded = $state(false);
 	let error: unknown = $state.raw();
 	let yesterday: { people: number; before: number; best?: { name: string; n: number } } | undefined = $state.raw();
+	let sold: Schemas['Sum'] | undefined = $state.raw();
 	let sending: { week: Week; entry: Shown; groups: Group[]; first: number } | undefined = $state.raw();
 
 	const { weeks, undecided } = $derived(agenda);
@@ -71,6 +75,7 @@
 				before: found[1].people,
 				...(best ? { best: { name: best.name || best.value, n: best.people } } : {}),
 			};
+			sold = (await settle(api.GET('/v1/results', { params: { query: day(1) } }))).data?.now;
 		}
 	}
 	onMount(() => keepFresh(() => void read()));
@@ -113,6 +118,7 @@
 							weekday(new Date(Date.now() - 8 * 86_400_000)),
 						)}
 					</span>{/if}
+				{#if sold?.orders}<br />{w().orders(sold.orders, amounts(sold.values))}{/if}
 			</span><Icon name="next" />
 		</a>
 		{#if !left && best}<p>{w().best(escapeControls(best.name), best.n)}</p>{/if}

@@ -25,7 +25,7 @@ function daysTable(results: Results): Row[] {
 			: link.title;
 	const visitors = results.now.visitors_estimated ? w().estimated(w().visitors) : w().visitors;
 	return [
-		[w().day, w().people, visitors, w().bots, w().orders, ...links.map(titleOf)],
+		[w().day, w().people, visitors, w().bots, w().orders, ...links.map(titleOf), ...valueHeads(results)],
 		...days.map((day, i) => [
 			day.day,
 			day.people,
@@ -33,6 +33,7 @@ function daysTable(results: Results): Row[] {
 			day.bots,
 			day.orders,
 			...links.map((link) => link.days?.[i - days.length + link.days.length] ?? ''),
+			...amounts(results, day.values ?? []),
 		]),
 	];
 }

@@ -33,6 +33,8 @@ export const todayWords = words({
 		done: 'All done for today',
 		yesterday: 'Yesterday',
 		visits: (n: string) => `${n} clicks`,
+		orders: (n: number, value: string) =>
+			`${n === 1 ? '1 order' : `${number(n)} orders`}${value ? `, worth ${value}` : ''}`,
 		change: (change: string, day: string) => `${change} compared with the ${day} before`,
 		best: (name: string, n: number) => `Most clicks came from ${name}: ${number(n)}.`,
 		next: 'Next',
@@ -73,6 +75,7 @@ export const todayWords = words({
 		done: '今天的事都做完了',
 		yesterday: '昨天',
 		visits: (n: string) => `${n} 次访问`,
+		orders: (n: number, value: string) => `成交 ${number(n)} 单${value ? `，${value}` : ''}`,
 		change: (change: string, day: string) => `${change} 比上${day}`,
 		best: (name: string, n: number) => `${name}带来的访问最多，有 ${number(n)} 次。`,
 		next: '接下来',

@@ -2,7 +2,7 @@
 	import type { Schemas } from '../../../api/client';
 	import Button from '../../../parts/Button.svelte';
 	import Icon from '../../../parts/Icon.svelte';
-	import { day, escapeControls, number } from '../../../text/format';
+	import { day, escapeControls, moment, number } from '../../../text/format';
 	import { all } from '../../../text/money';
 	import { restOf, sizeOf, sumOfValues, type Figure } from '../lists';
 	import { resultsWords as w } from '../words';
@@ -72,6 +72,10 @@
 	function toggle(key: string): void {
 		openedKey = openedKey === key ? undefined : key;
 	}
+
+	/** Names a link without a title on a shared page, whose readers must not learn its address. */
+	const describe = ({ kind, created_at: created }: LinkResult): string =>
+		created ? w().untitled[kind](moment(created)) : w().deletedLink;
 </script>
 
 {#snippet columnHead(figure: Figure, title: string, desk = false)}
@@ -109,7 +113,7 @@
 				onclick={() => toggle(key)}
 			>
 				<Icon name={icons[link.kind]} size={16} />
-				<span class="clip">{escapeControls(link.title) || w().untitled(index + 1)}</span>
+				<span class="clip">{escapeControls(link.title) || describe(link)}</span>
 				{#if link.state !== 'live'}
 					<small class={{ bad: link.state === 'broken' }}>
 						{link.opens ? w().opens(day(link.opens)) : w().states[link.state]}
