@@ -41,6 +41,7 @@ func describeOptionals(r huma.Registry) {
 	r.RegisterTypeAlias(reflect.TypeFor[catalog.Moment](), reflect.TypeFor[writtenTime]())
 	describeOptional[string](r)
 	describeOptional[int](r)
+	describeOptional[bool](r)
 	describeOptional[[]string](r)
 	describeOptional[catalog.Moment](r)
 	describeOptional[link.Quota](r)

@@ -2551,6 +2551,9 @@ type ListLinksRequest struct {
 	Sort string `query:"sort"`
 	// Only links whose destinations no longer exist.
 	Dead bool `query:"dead"`
+	// Only links whose destination is another link, newest first. A page may be empty
+	// without being the last.
+	Chained bool `query:"chained"`
 	// Only links with this external id: at most one on each domain.
 	ExternalID string `query:"external_id"`
 	// ok: accept this node's copy, which may be stale. One of ok.

@@ -1429,6 +1429,8 @@ type ExplainedTarget struct {
 	Route int `json:"route,omitempty"`
 	// Number of the split's target, from 1.
 	Share int `json:"share,omitempty"`
+	// Paths of other links on the way, which visitors are led past.
+	Skipped []string `json:"skipped,omitempty"`
 	// The placement named in the visit's URL; it is not forwarded.
 	Source string `json:"source,omitempty"`
 	// Where it goes, including everything that the link adds.
@@ -2149,6 +2151,8 @@ type Line struct {
 
 type Link struct {
 	link.Link
+	// Only when links are read or listed: present if the destination is another link.
+	Chain *LinkChain `json:"chain,omitempty"`
 	// Only when links or uses of kits are listed: clicks in the last 30 days, under all of
 	// the link's slugs.
 	Clicks *LinkClicks `json:"clicks,omitempty"`
@@ -2180,6 +2184,14 @@ type Link struct {
 	// or look_alike (it has letters that look like other letters). In the response to a
 	// change also reaches_nobody or reaches_some: see reach.
 	Warnings []string `json:"warnings"`
+}
+
+type LinkChain struct {
+	// From the destination to where visitors arrive.
+	Addresses []string `json:"addresses"`
+	// The way repeats itself, so visitors never arrive. Deleting a link can leave others in
+	// a loop.
+	Loop bool `json:"loop"`
 }
 
 type LinkClicks struct {
@@ -2245,8 +2257,8 @@ type LinkList struct {
 	// changes may be missing; on a new node, pages may be short or empty, and there is no
 	// total.
 	Preparing bool `json:"preparing,omitempty"`
-	// Number of links on all pages; absent with "dead", and while a new node builds its
-	// search index.
+	// Number of links on all pages; absent with "dead" or "chained", and while a new node
+	// builds its search index.
 	Total int `json:"total,omitempty"`
 	// Whether total is an estimate, because many links match the text.
 	TotalEstimated bool `json:"total_estimated,omitempty"`
@@ -2285,6 +2297,9 @@ type LinkPatch struct {
 	// Ids of platforms whose visitors get a page that says how to open the link in a
 	// browser. Returned sorted and without duplicates.
 	Guard Patch[[]string] `json:"guard,omitzero"`
+	// The link applies only if the domain's origin answers 404 or 410 for the address. On a
+	// domain without an origin it always applies.
+	IfMissing Patch[bool] `json:"if_missing,omitzero"`
 	// Groups whose codes are shown to visitors, one at a time. This makes the link a live
 	// code: url is where visitors go when no group is open. null = an ordinary link.
 	Live Patch[LinkPatchLive] `json:"live,omitzero"`
@@ -2329,8 +2344,9 @@ type LinkPatch struct {
 	Tags Patch[[]string] `json:"tags,omitzero"`
 	// Title for people, at most 200 characters.
 	Title Patch[string] `json:"title,omitzero"`
-	// Destination: an http or https address, or an app address whose scheme is enabled; at
-	// most 8,192 bytes. Returned in canonical form.
+	// Destination: an http or https address, a path on the link's domain such as /new, or
+	// an app address whose scheme is enabled; at most 8,192 bytes. Returned in canonical
+	// form.
 	URL Patch[string] `json:"url,omitzero"`
 	// UTM parameters that are added to all destinations of the link.
 	UTM Patch[LinkPatchUTM] `json:"utm,omitzero"`
@@ -3092,6 +3108,9 @@ type NewLink struct {
 	// Ids of platforms whose visitors get a page that says how to open the link in a
 	// browser. Returned sorted and without duplicates.
 	Guard []string `json:"guard,omitempty"`
+	// The link applies only if the domain's origin answers 404 or 410 for the address. On a
+	// domain without an origin it always applies.
+	IfMissing *bool `json:"if_missing,omitempty"`
 	// Groups whose codes are shown to visitors, one at a time. This makes the link a live
 	// code: url is where visitors go when no group is open. null = an ordinary link.
 	Live *link.Live `json:"live,omitempty"`
@@ -3123,7 +3142,8 @@ type NewLink struct {
 	// 24.
 	Routes []link.Route `json:"routes,omitempty"`
 	// Path of the link: 1 to 128 bytes of UTF-8; default: a free one is chosen. A slug that
-	// ends in /* matches every path below it.
+	// ends in /* matches every path below it. An old address of a site may have up to 2,000
+	// bytes, percent-encoding, a slash at its end and a query, such as p.php?id=5.
 	Slug *string `json:"slug,omitempty"`
 	// Space whose members share the link; empty: none.
 	Space *string `json:"space,omitempty"`
@@ -3142,10 +3162,10 @@ type NewLink struct {
 	Template *string `json:"template,omitempty"`
 	// Title for people, at most 200 characters.
 	Title *string `json:"title,omitempty"`
-	// Destination: an http or https address, or an app address whose scheme is enabled; at
-	// most 8,192 bytes. If the slug ends in /*, %s in its path, query or fragment is
-	// replaced by what follows the slug. {source} in its query is replaced by the place
-	// where the visitor found the link.
+	// Destination: an http or https address, a path on the link's domain such as /new, or
+	// an app address whose scheme is enabled; at most 8,192 bytes. If the slug ends in /*,
+	// %s in its path, query or fragment is replaced by what follows the slug. {source} in
+	// its query is replaced by the place where the visitor found the link.
 	URL string `json:"url"`
 	// UTM parameters that are added to all destinations of the link.
 	UTM *link.UTM `json:"utm,omitempty"`

@@ -69,6 +69,9 @@ func blocklistSummary(op *statepb.Operation, c change) string {
 // private data. It does not use package url, whose parsing may change between releases: nodes of
 // two versions must apply a command alike.
 func hostOf(address string) string {
+	if strings.HasPrefix(address, "/") {
+		return "a path"
+	}
 	scheme, rest, _ := strings.Cut(address, "://")
 	host := rest
 	if i := strings.IndexAny(rest, "/?#"); i >= 0 {

@@ -88,6 +88,9 @@ const (
 	GuardVersion       = 8 // risky changes raise events, and may need a confirmation from everybody
 	haltedVersion      = 8 // the first rollback after a halted canary leaves the version in force
 	answersVersion     = 8 // filters have answers, see all paths and read full versions; lists may hold parts of texts
+
+	PathsVersion = 8 // links have old addresses and lead to paths; loops among them are refused
+	twinVersion  = 8 // a new slug must differ from others in more than variation selectors
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -210,6 +213,9 @@ func linkVersion(l *statepb.Link) uint32 {
 	}
 	if len(l.GetLive().GetFormerTopics()) > 0 {
 		required = formerTopicVersion
+	}
+	if needsPathsVersion(l) {
+		required = PathsVersion
 	}
 	for _, f := range versionedFields {
 		if f.version > required && l.ProtoReflect().Has(f.FieldDescriptor) {

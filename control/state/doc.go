@@ -60,6 +60,7 @@
 //	= name                    rev Partner
 //	d name 00 path            rev feed.DomainFile served by a domain at a path
 //	p name                    number(8)         number of a domain's links that match paths below their slugs
+//	p name 00 link.Form       number(8)         number of its old addresses of that form
 //	S                         the fleet's secret, 32 bytes
 //	S 76                      feed.VisitorKeys  with which edges distinguish the visitors of a day
 //	S 76 64                   rev               of the delta that contains them

@@ -63,6 +63,7 @@ func (a *applier) writeDomain(d *statepb.Domain) error {
 	if err != nil {
 		return err
 	}
+	delete(a.chains.domains, d.GetName())
 	a.publish(feed.BucketDomains, []byte(d.GetName()), value)
 	return a.set(key(prefixDomain, []byte(d.GetName())), d)
 }

@@ -83,6 +83,10 @@ func feedDomain(r raftstore.Reader, d *statepb.Domain) ([]byte, error) {
 		RootUrl: d.GetRootUrl(), FoldCase: d.GetFoldCase(), Prefixes: below > 0, PageName: d.GetPageName(), LogoColor: d.GetLogoColor(),
 		FooterText: d.GetFooterText(), FooterUrl: d.GetFooterUrl(), RobotsTxt: d.GetRobotsTxt(), GuestUrl: d.GetGuestUrl(),
 	}
+	published.AddressForms, err = domainForms(r, d.GetName())
+	if err != nil {
+		return nil, err
+	}
 	for _, f := range files {
 		published.Files = append(published.Files, f.DomainFile)
 	}

@@ -98,6 +98,11 @@ func (a *applier) foldDomain(domain string) (*statepb.Outcome, error) {
 	if out, err := a.checkFoldedCycles(domain); out != nil || err != nil {
 		return out, err
 	}
+	if out, err := a.checkFoldedLoops(domain, spelled); out != nil || err != nil {
+		return out, err
+	}
+	a.refolding = true
+	defer func() { a.refolding = false }()
 	for _, folded := range order {
 		if err := a.refold(domain, spelled[folded][0], folded, version >= foldedSlugVersion); err != nil {
 			return nil, err
@@ -119,10 +124,10 @@ func eachSlug(r raftstore.Reader, domain string, yield func(slug string) error) 
 	})
 }
 
-// tooLong lists slugs whose lower case exceeds link.MaxSlug: it may take more bytes.
+// tooLong lists slugs whose lower case exceeds their limit: it may take more bytes.
 func tooLong(order []string, spelled map[string][]string) (list []string) {
 	for _, folded := range order {
-		if len(folded) <= link.MaxSlug {
+		if len(folded) <= link.Slug(spelled[folded][0]).MaxLength() {
 			continue
 		}
 		if len(list) == shownCollisions {
@@ -180,7 +185,7 @@ func (a *applier) refold(domain, from, to string, remember bool) error {
 		a.unindex(a.fingerprintKey(stored, flat))
 		a.indexBindings(flat, stored, nil)
 		a.indexMaintainedLinks(flat, stored, nil)
-		if err := a.updateSubpathCount(domain, stored, nil); err != nil {
+		if err := a.updateLookups(domain, stored, nil); err != nil {
 			return err
 		}
 		a.publish(link.Bucket(flat), flat, nil)

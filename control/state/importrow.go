@@ -278,9 +278,12 @@ func (m *importer) importExisting(row *linkRow, old *statepb.Link, revision link
 
 // failed adds a note on a row that writeLink refused.
 func (m *importer) failed(row *linkRow, out *statepb.Outcome, err error) error {
+	field, text := AddressProblem(out.GetRefusal(), out.GetDetail())
 	switch {
 	case err != nil:
 		return err
+	case text != "":
+		return m.fail(row, field, text)
 	case out.GetRefusal() == statepb.Refusal_REFUSAL_UNKNOWN_PLATFORM:
 		return m.fail(row, "", "platform "+out.GetDetail()+storedUnknown)
 	case out.GetRefusal() == statepb.Refusal_REFUSAL_EXISTS, out.GetRefusal() == statepb.Refusal_REFUSAL_RESERVED, out.GetRefusal() == statepb.Refusal_REFUSAL_ALIAS:
@@ -325,8 +328,8 @@ func Meet(r raftstore.Reader, stored *statepb.Link) (ImportMatch, error) {
 	return MatchOther, nil
 }
 
-// TakenSlug reports whether the slug or an alias of a link to import belongs to another link: it
-// returns the field and the text of the note, "" if none does.
+// TakenSlug reports whether the slug or an alias of a link to import belongs to another link, or it
+// would form a loop with stored links: it returns the field and the text of the note, "" if neither is so.
 func TakenSlug(r raftstore.Reader, stored *statepb.Link) (field, text string, err error) {
 	old := &statepb.Link{}
 	if _, _, err := get(r, linkKeyOf(stored.GetDomain(), stored.GetSlug()), old); err != nil {
@@ -349,7 +352,10 @@ func TakenSlug(r raftstore.Reader, stored *statepb.Link) (field, text string, er
 	if err == nil && existing != nil && existing.GetId() != old.GetId() {
 		return "external_id", othersExternalID + existing.GetDomain() + "/" + existing.GetSlug(), nil
 	}
-	return "", "", err
+	if err != nil {
+		return "", "", err
+	}
+	return refusedAddresses(r, stored, old)
 }
 
 // fillFrom copies from old the fields that an imported link leaves open.

@@ -132,6 +132,9 @@ func (a *applier) writeLink(k, flat []byte, stored, old *statepb.Link, records *
 	if out, err := a.checkCycle(stored); out != nil || err != nil {
 		return out, err
 	}
+	if out, err := a.checkAddresses(stored, old); out != nil || err != nil {
+		return out, err
+	}
 	record, err := records.record(make([]byte, 0, 64+len(stored.GetUrl())), stored, a.revision)
 	var aliasRecord []byte
 	if err == nil && len(stored.GetAliases()) > 0 {
@@ -150,7 +153,7 @@ func (a *applier) writeLink(k, flat []byte, stored, old *statepb.Link, records *
 	}
 	a.index(a.fingerprintKey(stored, flat), nil)
 	a.indexBindings(flat, old, stored)
-	if err := a.updateSubpathCount(stored.GetDomain(), old, stored); err != nil {
+	if err := a.updateLookups(stored.GetDomain(), old, stored); err != nil {
 		return nil, err
 	}
 	a.publish(link.Bucket(flat), flat, record)
@@ -164,6 +167,20 @@ func (a *applier) writeLink(k, flat []byte, stored, old *statepb.Link, records *
 		return nil, nil
 	}
 	return nil, errors.Join(a.set(k, stored), a.writeAliases(stored, old, aliasRecord))
+}
+
+// checkAddresses refuses a link for where it is or where it leads; a nil outcome is no refusal.
+func (a *applier) checkAddresses(stored, old *statepb.Link) (*statepb.Outcome, error) {
+	if a.refolding { // The link is only being renamed, and a refusal would lose it.
+		return nil, nil
+	}
+	if out, err := a.checkTwins(stored); out != nil || err != nil {
+		return out, err
+	}
+	if out, err := a.checkForms(stored); out != nil || err != nil {
+		return out, err
+	}
+	return a.checkLoops(stored, old)
 }
 
 // refuseRecord refuses a link that has no record because of an error. Other errors are returned.

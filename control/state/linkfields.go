@@ -87,6 +87,7 @@ func storeFields(stored *statepb.Link, l *link.Link) {
 	stored.Note, stored.Aliases, stored.Live, stored.LastSlot = l.Note, l.Aliases, fromLive(l.Live), l.LastSlot
 	stored.Week, stored.PassKey, stored.Space = fromWeek(l.Week), l.PassKey, l.Space
 	stored.ExternalId, stored.ClickParameter = l.ExternalID, l.ClickParameter
+	stored.IfMissing = l.IfMissing
 	if l.Page != nil {
 		stored.Page = &statepb.LinkPage{Text: l.Page.Text}
 		for _, b := range l.Page.Buttons {
@@ -139,6 +140,7 @@ func loadFields(l *link.Link, stored *statepb.Link) {
 	l.Note, l.Aliases, l.LastSlot = stored.GetNote(), nonNil(stored.GetAliases()), stored.GetLastSlot()
 	l.PassKey, l.Space = stored.GetPassKey(), stored.GetSpace()
 	l.ExternalID, l.ClickParameter = stored.GetExternalId(), stored.GetClickParameter()
+	l.IfMissing = stored.GetIfMissing()
 	if q := stored.GetQuota(); q != nil {
 		l.Quota = &link.Quota{Visits: q.GetVisits(), WhenUnsure: q.GetWhenUnsure()}
 	}
@@ -255,6 +257,7 @@ func (d *digest) fields(stored *statepb.Link) {
 		}
 	}
 	d.part("forward", stored.GetForwardQuery() != "", stored.GetForwardQuery())
+	d.part("if_missing", stored.GetIfMissing())
 	d.part("path", stored.GetForwardPath())
 	d.part("placeholders", stored.GetPlaceholders(), stored.GetForwardDefault())
 	if u := stored.GetUtm(); u != nil {

@@ -27,6 +27,7 @@ type LinkQuery struct {
 	People   []string    // made by one of these ids; none: by anybody
 	See      *auth.Reach // only links in it; nil: all
 	Dead     bool        // only links that are dead, for ListLinks
+	Chained  bool        // only links that have a LinkChain, for ListLinks
 	Text     string      // substring of one of searchedTexts, as returned by Searchable; empty: any
 	After    uint64      // list links after this id; 0: from the first
 	Limit    int         // maximum number of links
@@ -104,6 +105,7 @@ func scanLinks(r raftstore.Reader, prefix byte, q LinkQuery, add func(*statepb.L
 		from = lastFirst(prefix, q.After-1)
 	}
 	scanned, count := 0, 0
+	chains := NewLinkChains(r)
 	var last uint64
 	for item, err := range r.Scan(from, end([]byte{prefix})) {
 		if err != nil {
@@ -119,7 +121,15 @@ func scanLinks(r raftstore.Reader, prefix byte, q LinkQuery, add func(*statepb.L
 		if err != nil {
 			return 0, err
 		}
-		if found && q.matches(stored) {
+		wanted := found && q.matches(stored)
+		if wanted && q.Chained {
+			chain, err := chains.of(stored)
+			if err != nil {
+				return 0, err
+			}
+			wanted = chain != nil
+		}
+		if wanted {
 			add(stored, revision)
 			count++
 		}

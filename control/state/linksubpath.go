@@ -3,8 +3,10 @@ package state
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -66,6 +68,14 @@ func (a *applier) publishDomain(name string) error {
 	if err != nil {
 		return err
 	}
+	delete(a.chains.domains, name)
 	a.publish(feed.BucketDomains, []byte(name), value)
 	return nil
+}
+
+// unpublishDomain takes a domain out of this entry's delta, before it is published anew.
+func (a *applier) unpublishDomain(name string) {
+	a.entries = slices.DeleteFunc(a.entries, func(e *feedpb.Entry) bool {
+		return e.GetBucket() == uint32(feed.BucketDomains) && string(e.GetKey()) == name
+	})
 }

@@ -83,7 +83,7 @@ func (a *applier) withdraw(flat []byte, old *statepb.Link) error {
 	a.indexExpiry(flat, old, nil)
 	a.indexMaintainedLinks(flat, old, nil)
 	a.indexExternalID(flat, old, nil)
-	if err := errors.Join(a.updateSubpathCount(old.GetDomain(), old, nil), a.deleteHealth(old.GetId())); err != nil {
+	if err := errors.Join(a.updateLookups(old.GetDomain(), old, nil), a.deleteHealth(old.GetId())); err != nil {
 		return err
 	}
 	a.publish(link.Bucket(flat), flat, nil)

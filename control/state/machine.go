@@ -57,6 +57,9 @@ type applier struct {
 	scratch  []byte          // reused by set and by fingerprintKey
 	cache    entryCache
 
+	chains    chainFinder // caches the domains that links lead to
+	refolding bool        // the links of a domain that begins to fold case are being renamed
+
 	// Of the command at hand:
 	command *statepb.Command
 	grant   auth.Grant // of the request's token, without its scopes; zero: the control plane's own command

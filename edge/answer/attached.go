@@ -3,7 +3,6 @@ package answer
 import (
 	"bytes"
 	"slices"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -39,28 +38,19 @@ func withoutAttached(slug []byte) []byte {
 	return bytes.TrimRight(slug, ".,;:!?'\")]}>*_~|/")
 }
 
-// variation is the character that asks for the coloured form of a sign, as in ☀️. Some keyboards write it, others
-// do not.
-const variation = "\ufe0f"
-
-// variedSigns are the signs beyond U+FFFF that keyboards write it after: those that Unicode's emoji-data.txt shows
-// as text without it.
-const variedSigns = "🅰🅱🅾🅿🈂🈷🌡🌤🌥🌦🌧🌨🌩🌪🌫🌬🌶🍽🎖🎗🎙🎚🎛🎞🎟🏋🏌🏍🏎🏔🏕🏖🏗🏘🏙🏚🏛🏜🏝🏞🏟🏳🏵🏷🐿👁📽🕉🕊🕯🕰🕳🕴🕵🕶🕷🕸🕹" +
-	"🖇🖊🖋🖌🖍🖐🖥🖨🖱🖲🖼🗂🗃🗄🗑🗒🗓🗜🗝🗞🗡🗣🗨🗯🗳🗺🛋🛍🛎🛏🛠🛡🛢🛣🛤🛥🛩🛰🛳"
-
-// respelled returns a slug without such characters, or, if it has none, with one after each sign that can have one.
+// respelled returns a slug without the characters that ask for coloured signs, or, if it has none, with one after each sign that can have one.
 func respelled(slug []byte) []byte {
 	if !slices.ContainsFunc(slug, func(c byte) bool { return c >= utf8.RuneSelf }) {
 		return slug
 	}
-	if plain := bytes.ReplaceAll(slug, []byte(variation), nil); len(plain) < len(slug) {
+	if plain := bytes.ReplaceAll(slug, []byte(link.Variation), nil); len(plain) < len(slug) {
 		return plain
 	}
 	var coloured []byte
 	for _, r := range string(slug) {
 		coloured = utf8.AppendRune(coloured, r)
-		if r < 0x10000 && unicode.Is(unicode.So, r) || strings.ContainsRune(variedSigns, r) {
-			coloured = append(coloured, variation...)
+		if r < 0x10000 && unicode.Is(unicode.So, r) || link.IsVaried(r) {
+			coloured = append(coloured, link.Variation...)
 		}
 	}
 	return coloured

@@ -24,8 +24,13 @@ func (f *forwarding) appendTarget(dst, target []byte) []byte {
 	}
 	target, fragment := cutAt(target, '#')
 	path, ownQuery := cutAt(target, '?')
+	start := len(dst)
 	dst = append(dst, path...)
-	if bytes.Contains(path, []byte("://")) {
+	switch {
+	case isPath(path):
+		dst = f.appendSubpath(dst)
+		dst = dst[:start+len(withOneSlash(dst[start:]))]
+	case bytes.Contains(path, []byte("://")):
 		dst = f.appendSubpath(dst)
 	}
 	dst = f.appendQuery(dst, ownQuery)

@@ -12,9 +12,15 @@ func (v *visit) lookUp() flow {
 	if v.vacancy != vacancyNone {
 		return proceed
 	}
+	if v.atOldAddress {
+		return v.takeOldAddress()
+	}
 	links := v.config.Links
 	wasComplete := links.Complete()
 	record, found := v.lookUpSlug(v.slug)
+	if found && v.slashed && v.addsSlash(record) {
+		found = false
+	}
 	if !found && v.domain.hasPrefixes {
 		var safe bool
 		record, found, safe = v.lookUpPrefix()
@@ -33,9 +39,15 @@ func (v *visit) lookUp() flow {
 	case record == nil: // a newer control plane has written it
 		return v.showUnavailable(outcomeUnusable)
 	}
+	return v.takeRecord(record)
+}
+
+// takeRecord makes a record the visit's.
+func (v *visit) takeRecord(record link.Record) flow {
 	v.record = record
 	if mainSlug := record.MainSlug(); mainSlug != nil { // visits by an alias count for the link
-		v.key = link.AppendKey(v.buffers.key[:0], v.domain.name, mainSlug)
+		v.buffers.addressKey = link.AppendKey(v.buffers.addressKey[:0], v.domain.name, mainSlug)
+		v.key = v.buffers.addressKey
 	}
 	v.slowPath = v.preview || !record.IsPlain()
 	if v.post && record.PasswordHash() == nil && !keepsMethod(record.Status()) {
@@ -45,7 +57,7 @@ func (v *visit) lookUp() flow {
 }
 
 func (v *visit) lookUpSlug(slug []byte) (record link.Record, found bool) {
-	if len(slug) > link.MaxSlug {
+	if len(slug) > link.MaxSlug || v.spellsOldAddress(slug) {
 		return nil, false
 	}
 	v.key = v.appendKey(v.buffers.key[:0], slug)

@@ -27,6 +27,9 @@ var stepsWithoutLink = []step{
 
 // findVacancy answers a visit that has found no link, unless a filter is to see it.
 func (v *visit) findVacancy(found vacancy) flow {
+	if v.isHop { // The chain ends here.
+		return stop
+	}
 	v.boundFilters = v.buffers.boundFilters[:0]
 	for _, place := range v.chain.SeeingAllPaths() {
 		v.boundFilters = append(v.boundFilters, boundFilter{place: place, params: v.chain.ParamsAt(place)})

@@ -34,7 +34,7 @@ func (v *visit) showPreview() flow {
 	}
 	title, _, _ := v.record.Card()
 	data.Title = string(title)
-	data.Target = string(v.target)
+	data.Target = v.wholeURL(string(v.target))
 	data.Host, data.HostASCII, data.Notes = describeTarget(data.Target)
 	if v.record.HasTargets() || v.record.HasFilters() || len(v.domain.filters) > 0 {
 		data.Notes |= page.NoteElsewhere

@@ -50,6 +50,9 @@ func (v *visit) readKey() flow {
 	if query != nil {
 		v.query = query[1:]
 	}
+	if v.domain.forms != nil && v.findOldAddress() {
+		return proceed
+	}
 	if string(path) == "/" {
 		return v.findVacancy(vacancyRoot)
 	}

@@ -36,6 +36,7 @@ type domain struct {
 	filters     []domainFilter // run after the chain, in order
 	foldsCase   bool           // its slugs are case-insensitive
 	hasPrefixes bool           // some of its links answer paths below their slugs
+	forms       *link.Forms    // of its old addresses; nil: it has none
 	httpsUntil  int64          // as in Domain
 
 	location *time.Location
@@ -114,6 +115,7 @@ func newDomain(given Domain) (d *domain, err error) {
 		files:       filesOf(message),
 		foldsCase:   message.GetFoldCase(),
 		hasPrefixes: message.GetPrefixes(),
+		forms:       link.NewForms(message.GetAddressForms()),
 		httpsUntil:  given.HTTPSUntil,
 	}
 	location, zoneErr := time.LoadLocation(message.GetTimeZone())

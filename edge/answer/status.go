@@ -129,7 +129,7 @@ func (v *visit) redirectPasswordFormToHTTPS() flow {
 // sendRedirect answers with a redirect.
 func (v *visit) sendRedirect(status int, url []byte, result outcome) flow {
 	cache := cacheNever
-	if status == statusMovedPermanently || status == statusPermanentRedirect {
+	if isPermanent(status) {
 		cache = cachePermanent
 	}
 	v.response.add(fieldLocation, borrowString(url))
@@ -198,6 +198,7 @@ func (v *visit) show(kind page.Kind, result outcome, data *page.Data) flow {
 	v.outcome = result
 	if v.domain != nil {
 		data.Brand = v.domain.brand
+		data.Target = v.wholeURL(data.Target)
 	}
 	v.answerer.render(v.response, kind, data)
 	return stop

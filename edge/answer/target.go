@@ -6,9 +6,18 @@ import (
 	classify "suodi/wasm/visit"
 )
 
-// chooseTarget chooses the target: a filter's route, else the link's first matching route, else its share of a split,
-// else the destination. Forwarded paths and parameters are added to the link's own targets only.
+// chooseTarget chooses the target, and leads past other links that it names.
 func (v *visit) chooseTarget() flow {
+	v.chooseOwnTarget()
+	if isPath(v.target) {
+		v.shortenChain()
+	}
+	return proceed
+}
+
+// chooseOwnTarget chooses a filter's route, else the link's first matching route, else its share of a split, else the
+// destination. Forwarded paths and parameters are added to the link's own targets only.
+func (v *visit) chooseOwnTarget() {
 	v.target = v.record.Destination()
 	switch {
 	case v.isRoutedByFilter():
@@ -29,7 +38,6 @@ func (v *visit) chooseTarget() flow {
 	if v.trace != nil {
 		v.explainTarget()
 	}
-	return proceed
 }
 
 // divertTo chooses another target than the link's destination.
@@ -141,4 +149,12 @@ func (v *visit) forwarding() *forwarding {
 		added.slash = withPath && v.slashed
 	}
 	return added
+}
+
+// wholeURL returns a target with a scheme and a host, as pages need it.
+func (v *visit) wholeURL(target string) string {
+	if link.IsPath(target) {
+		return v.domain.baseURL + target
+	}
+	return target
 }

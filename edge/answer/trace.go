@@ -63,7 +63,7 @@ func assumedRequest(assumed *feedpb.ExplainVisit) *Request {
 	oneLine := strings.NewReplacer("\r", " ", "\n", " ").Replace
 	target := "/" + link.Slug(assumed.GetSlug()).Escaped()
 	if assumed.GetQuery() != "" {
-		target += "?" + assumed.GetQuery()
+		target = link.WithQuery(target, assumed.GetQuery())
 	}
 	request := &Request{
 		Method:   []byte(methodGet),

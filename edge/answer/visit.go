@@ -43,6 +43,9 @@ type visitState struct {
 	preview bool // the visitor asks where the link leads, without a redirect
 	slashed bool // the path ends in a slash
 
+	isHop        bool // it is not the visitor's, but the next on a chain of links: see chain.go
+	atOldAddress bool // key and record are known
+
 	// The link.
 	key      []byte
 	record   link.Record
@@ -92,7 +95,10 @@ type buffers struct {
 	routeFacts   link.Facts
 	forwarding   forwarding
 	click        click.Click
+	addresses    link.AddressFinder
+	hops         hopBuffers
 
+	addressKey      []byte // the key where it may be that of an old address
 	foldedSlug      []byte
 	filledTarget    []byte // with its placeholders filled in
 	target          []byte // with what is forwarded

@@ -47,7 +47,7 @@ const (
 
 // The limits of a click's texts, in bytes.
 const (
-	MaxKey       = 384
+	MaxKey       = 2256 // a domain and an old address
 	MaxUserAgent = visit.MaxCached
 	MaxReferrer  = 255
 	MaxLanguage  = 35

@@ -110,7 +110,7 @@ func (a *adder) slug(of *slugs, name []byte, most int) *slug {
 	if len(of.names) >= most {
 		name = nil
 	}
-	clean := clicks.CleanValue(string(name))
+	clean := clicks.CleanSlug(string(name))
 	if cleanHash := hashOf([]byte(clean)); cleanHash != hash {
 		hash = cleanHash
 		if known := of.find(hash); known != nil {

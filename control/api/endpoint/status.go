@@ -107,6 +107,10 @@ func isUnavailable(err error) bool {
 func fromRefusal(refused *state.RefusedError) *huma.ErrorModel {
 	name := refused.Detail
 	switch refused.Refusal {
+	case statepb.Refusal_REFUSAL_LOOP, statepb.Refusal_REFUSAL_LONG_CHAIN,
+		statepb.Refusal_REFUSAL_FORMS_FULL, statepb.Refusal_REFUSAL_TWIN:
+		field, text := state.AddressProblem(refused.Refusal, name)
+		return FieldProblem(http.StatusUnprocessableEntity, field, "", text)
 	case statepb.Refusal_REFUSAL_EXISTS:
 		return FieldProblem(http.StatusConflict, "slug", name,
 			"is taken; choose another, or leave it out to have one generated")

@@ -2,7 +2,9 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strings"
 
@@ -39,12 +41,13 @@ func (r Domains) has(domain link.Domain) bool {
 
 // parseName parses the name of a link: SLUG on the default domain, DOMAIN/SLUG,
 // or the short URL. As slugs may contain slashes, the part before the first is
-// taken for a domain only if it is registered. Percent-encoding is decoded, as
-// no slug has a % in it, and a + at the end, which asks for a preview, is
-// ignored.
+// taken for a domain only if it is registered. Percent-encoding is decoded,
+// and a + at the end, which asks for a preview, is ignored. A query is part of
+// the name: old addresses have one.
 func parseName(text string, domains Domains) (link.Key, error) {
 	domain, path := domains.Default, strings.TrimPrefix(text, "/")
-	if strings.Contains(text, "://") {
+	beforeQuery, _, _ := strings.Cut(text, "?")
+	if strings.Contains(beforeQuery, "://") {
 		u, err := url.Parse(text)
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" {
 			return link.Key{}, usage.New(fmt.Sprintf("%q is not a link; use SLUG, DOMAIN/SLUG or the short URL", text))
@@ -54,6 +57,9 @@ func parseName(text string, domains Domains) (link.Key, error) {
 				text, u.Hostname(), joinDomains(domains.names)))
 		}
 		path = strings.TrimPrefix(u.EscapedPath(), "/")
+		if u.RawQuery != "" {
+			path += "?" + u.RawQuery
+		}
 	} else if head, rest, found := strings.Cut(path, "/"); found {
 		u, err := url.Parse("//" + head)
 		if err == nil {
@@ -62,11 +68,7 @@ func parseName(text string, domains Domains) (link.Key, error) {
 			}
 		}
 	}
-	path = strings.TrimSuffix(path, "+")
-	if decoded, err := url.PathUnescape(path); err == nil {
-		path = decoded
-	}
-	slug, err := link.ParseSlug(path)
+	slug, err := link.ParseSlug(strings.TrimSuffix(path, "+"))
 	if err != nil {
 		return link.Key{}, usage.New(fmt.Sprintf("%q is not a link: %s", text, err))
 	}
@@ -108,7 +110,30 @@ func (s *Session) Find(ctx context.Context, name string) (link.Key, error) {
 	if err != nil {
 		return link.Key{}, err
 	}
-	return parseName(name, known)
+	key, err := parseName(name, known)
+	if err != nil || !key.Slug.HasQuery() || !strings.Contains(name, "://") {
+		return key, err
+	}
+	// A short URL may have been copied with a query that does not belong to the link.
+	_, _, err = s.GetLink(ctx, client.GetLinkRequest{Domain: key.Domain, Slug: key.Slug})
+	if problem, refused := errors.AsType[*client.Problem](err); refused && problem.Status == http.StatusNotFound {
+		return s.withoutQuery(ctx, key), nil
+	}
+	return key, nil
+}
+
+// withoutQuery returns the key of the link at the path of an old address that does not exist. It returns the address
+// itself if that is in the trash or has no path.
+func (s *Session) withoutQuery(ctx context.Context, key link.Key) link.Key {
+	path, _, _ := strings.Cut(string(key.Slug), "?")
+	slug, err := link.ParseSlug(strings.TrimSuffix(path, "%2B"))
+	if err != nil {
+		return key
+	}
+	if _, _, err := s.GetTrashedLink(ctx, client.GetTrashedLinkRequest{Domain: key.Domain, Slug: key.Slug}); err == nil {
+		return key
+	}
+	return link.Key{Domain: key.Domain, Slug: slug}
 }
 
 // FindSlug parses another slug for a link of a domain.

@@ -118,6 +118,10 @@ func explainLink(c *command.Line, cmd *cobra.Command, name string, f *explainFla
 			target = explainRoute(&l.Link, t.Route)
 		}
 	}
+	if e.Target != nil && len(e.Target.Skipped) > 0 {
+		skipped := "past the links at " + strings.Join(e.Target.Skipped, ", ")
+		target = strings.TrimPrefix(target+"; "+skipped, "; ")
+	}
 	return printExplanation(c, e, target)
 }
 
@@ -299,7 +303,7 @@ func (f *explainFlags) curl(header, short string) string {
 		}
 	}
 	if f.Query != "" {
-		short += "?" + f.Query
+		short = link.WithQuery(short, f.Query)
 	}
 	return strings.Join(append(words, output.ShellQuote(short)), " ")
 }

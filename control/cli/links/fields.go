@@ -28,6 +28,7 @@ type extraFlags struct {
 	split     []string
 	path      bool
 	fixed     bool
+	ifMissing bool
 	aliases   []string
 	texts     map[string]*string // by flag
 }
@@ -81,6 +82,7 @@ func (f *extraFlags) register(cmd *cobra.Command, labels map[string]string) {
 	flags.StringArrayVar(&f.split, "split", nil, "target that gets a share of the visits instead of URL, as `URL=WEIGHT`; use at least two")
 	flags.BoolVar(&f.path, "forward-path", false, "also redirect paths below the slug, and append them to the destination")
 	flags.BoolVar(&f.fixed, "forward-fixed", false, "redirect all paths below the slug to the destination itself, with nothing appended")
+	flags.BoolVar(&f.ifMissing, "if-missing", false, "on a site, redirect only if the origin answers 404 or 410")
 	flags.StringArrayVar(&f.aliases, "alias", nil, "another `slug` for the link; can be repeated")
 	f.texts = map[string]*string{}
 	for _, t := range textFlags {
@@ -119,6 +121,9 @@ func (f *extraFlags) fill(cmd *cobra.Command, stdin io.Reader, fields map[string
 	}
 	if given("alias") {
 		fields["aliases"] = usage.Words(f.aliases)
+	}
+	if given("if-missing") {
+		fields["if_missing"] = f.ifMissing
 	}
 	if given("forward-path") {
 		objectIn(fields, "forward")["path"] = f.path
@@ -233,6 +238,9 @@ func showExtra(l *client.Link) (pairs [][2]string) {
 			add("visits left", output.Grouped(*l.VisitsLeft)+", not counting those leased to edges")
 		}
 	}
+	if l.IfMissing {
+		add("applies", "only if the origin answers 404 or 410")
+	}
 	if l.HasPassword {
 		add("password", "yes")
 	}
@@ -300,6 +308,6 @@ var linkGroups = []usage.FlagGroup{
 	{Title: "Address and labels", Names: []string{"slug", "alias", "domain", "url", "template", "find-or-create", "name", "title", "tag", "campaign"}},
 	{Title: "Access", Names: []string{"allow", "refused", "guard", "password", "filter"}},
 	{Title: "Schedule and limits", Names: []string{"not-before", "not-after", "quota", "when-unsure", "fallback", "state", "ban-reason"}},
-	{Title: "Destinations and redirects", Names: []string{"route", "split", "sticky", "status", "forward-query", "forward-path", "forward-fixed", "default", "utm-source", "utm-medium", "utm-campaign", "utm-term", "utm-content"}},
+	{Title: "Destinations and redirects", Names: []string{"route", "split", "sticky", "status", "if-missing", "forward-query", "forward-path", "forward-fixed", "default", "utm-source", "utm-medium", "utm-campaign", "utm-term", "utm-content"}},
 	{Title: "Apps and messengers", Names: []string{"ios-link", "android-app", "android-link", "android-fallback", "card-title", "card-text", "card-image"}},
 }

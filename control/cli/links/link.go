@@ -125,6 +125,7 @@ visitor would get and why.`,
   suodi link create https://example.org/ --route 'visit=1-100 -> https://example.org/gift'
   suodi link create https://example.org/ --split https://example.org/a=3 --split https://example.org/b=1 --sticky cookie
   suodi link create https://docs.example.org/ --slug 'docs/*' --forward-query visitor_wins --utm-source poster
+  suodi link create /new --slug 'p.php?id=5' --domain shop.example.com --status 301
   suodi link create 'https://jira.example.org/browse/%s' --slug 'jira/*' --default HOME
   suodi link create https://example.org/ --ios-link https://app.example.org/x --android-app com.example.app
   suodi link create https://example.org/ --password - <secret.txt
@@ -150,7 +151,7 @@ visitor would get and why.`,
 	}
 	f.register(cmd)
 	usage.GroupFlags(cmd, flagGroups())
-	cmd.Flags().StringVar(&f.slug, "slug", "", "`path` of the link, such as sale or 中文; docs/* matches everything below docs/; generated if left out")
+	cmd.Flags().StringVar(&f.slug, "slug", "", "`path` of the link, such as sale or 中文; docs/* matches everything below docs/; an old address may have a query, as in p.php?id=5; generated if left out")
 	cmd.Flags().StringVar(&f.domain, "domain", "", "`host` for the link (default: the token's domain if it has only one, otherwise the default domain)")
 	cmd.Flags().BoolVar(&f.findOrMake, "find-or-create", false, "reuse an existing link with the same --external-id, or with the same settings and any slug; relative times such as +3d are rounded up by at most a tenth, so that running the command again finds the link")
 	cmd.Flags().StringVar(&f.template, "template", "", "`name` of a template for all fields that you do not set with flags")
@@ -280,6 +281,7 @@ func showLink(c *command.Line, l *client.Link) error {
 	pairs := [][2]string{
 		{"short URL", shownAddress(l)},
 		{"leads to", l.URL},
+		{"chain", shownChain(l)},
 		{"dead", dead},
 		{"host", host},
 		{"domain", l.Domain.Unicode()},

@@ -42,7 +42,7 @@ func listCommand(c *command.Line) *cobra.Command {
 	var filters filterFlags
 	cursor := ""
 	var limit int
-	var all, trashed, dead bool
+	var all, trashed, dead, chained bool
 	order, externalID := "", ""
 	cmd := &cobra.Command{
 		Use: "list", Short: "List links, newest first", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
@@ -52,6 +52,8 @@ func listCommand(c *command.Line) *cobra.Command {
 				return usage.Wrong(cmd, "--limit %d: must be at least 1; use --all for all links", limit)
 			case trashed && dead:
 				return usage.Wrong(cmd, "--trashed and --dead cannot be used together, because destinations of deleted links are not checked")
+			case chained && (trashed || order != ""):
+				return usage.Wrong(cmd, "--chains cannot be used with --trashed or --sort")
 			case externalID != "" && trashed:
 				return usage.Wrong(cmd, "--external-id cannot be used with --trashed, because links in the trash no longer have one; use --q to find them")
 			case order != "" && (trashed || dead):
@@ -82,6 +84,10 @@ func listCommand(c *command.Line) *cobra.Command {
 				l.query.Set("dead", "true")
 				l.row, l.table = rowOf(deadRow), c.Table("SHORT URL", "DESTINATION", "GONE SINCE", "WHY", "TITLE")
 			}
+			if chained {
+				l.query.Set("chained", "true")
+				l.row, l.table = rowOf(chainRow), c.Table("SHORT URL", "LEADS THROUGH")
+			}
 			if trashed {
 				l.path, l.row, l.table = TrashPath, rowOf(trashedRow), c.Table("SHORT URL", "DESTINATION", "DELETED", "BY", "PURGED", "TITLE")
 			}
@@ -92,6 +98,7 @@ func listCommand(c *command.Line) *cobra.Command {
 	filters.register(cmd, c)
 	flags.BoolVar(&trashed, "trashed", false, "list the links in the trash, most recently deleted first")
 	flags.BoolVar(&dead, "dead", false, "only links whose destinations no longer exist; suodi domain set --check-destinations enables the checks")
+	flags.BoolVar(&chained, "chains", false, "only links whose destination is another link, with the whole way")
 	flags.StringVar(&order, "sort", "", "`order` of the list: newest (default), slug, or clicks for the most clicked in the last 30 days first")
 	usage.Complete(cmd, "sort", cobra.FixedCompletions([]string{"newest", "slug", "clicks"}, cobra.ShellCompDirectiveNoFileComp))
 	flags.StringVar(&externalID, "external-id", "", "only links with this external `id`, at most one per domain")
@@ -197,6 +204,21 @@ func deadRow(l *client.Link) []string {
 	return []string{shownAddress(l), output.Shorten(l.URL, output.URLWidth), since, why, output.Shorten(l.Title, maxShownTitle)}
 }
 
+// chainRow returns the row of a link whose destination is another link.
+func chainRow(l *client.Link) []string { return []string{shownAddress(l), shownChain(l)} }
+
+// shownChain returns the way from a link's destination through other links; "" if it leads through none.
+func shownChain(l *client.Link) string {
+	if l.Chain == nil {
+		return ""
+	}
+	way := strings.Join(l.Chain.Addresses, " → ")
+	if l.Chain.Loop {
+		return way + " (a loop)"
+	}
+	return way
+}
+
 // clickedRow returns the row of a link with its clicks.
 func clickedRow(l *client.Link) []string {
 	people, bots := 0, 0
@@ -220,6 +242,8 @@ func (l *listing) end(cursor string) error {
 		l.Say("no matching links in the trash")
 	case l.shown == 0 && l.query.Get("dead") != "":
 		l.Say("no missing destinations have been found; `suodi domain set DOMAIN --check-destinations` enables the checks")
+	case l.shown == 0 && l.query.Get("chained") != "":
+		l.Say("no matching link leads to another link")
 	case l.shown == 0:
 		l.Say("no matching links; `suodi link create URL` creates one")
 	}

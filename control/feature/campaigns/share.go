@@ -42,7 +42,7 @@ type createShareInput struct {
 	endpoint.WriteInput
 	Body struct {
 		Campaign string `json:"campaign,omitempty" maxLength:"63" doc:"Name of the campaign whose results are shared. Choose one of campaign, link, tag and space."`
-		Link     string `json:"link,omitempty" maxLength:"800" doc:"Short link, such as go.example.com/poster."`
+		Link     string `json:"link,omitempty" maxLength:"2300" doc:"Short link, such as go.example.com/poster."`
 		Tag      string `json:"tag,omitempty" maxLength:"64" doc:"All links with this tag that you can change."`
 		Space    string `json:"space,omitempty" maxLength:"63" doc:"All links in this space that you can change."`
 		Until    string `json:"until,omitempty" maxLength:"40" doc:"Last day, such as 2027-04-30; default: until it is deleted."`

@@ -25,7 +25,7 @@ const passDays = 7
 type customerLinksInput struct {
 	endpoint.WriteInput
 	Body struct {
-		Link      string   `json:"link" maxLength:"800" doc:"Short link, such as go.example.com/spring."`
+		Link      string   `json:"link" maxLength:"2300" doc:"Short link, such as go.example.com/spring."`
 		Customers []string `json:"customers" minItems:"1" maxItems:"10000" doc:"Your ids for the customers. Unknown customers are added."`
 	}
 }
@@ -60,7 +60,7 @@ func (o *ownLinks) urlOf(number uint32) string {
 	} else {
 		sealed = o.key.Seal(number)
 	}
-	return o.baseURL + "/" + o.link.Slug.Escaped() + "?" + clicks.OwnParameter + "=" + sealed
+	return link.WithQuery(o.baseURL+"/"+o.link.Slug.Escaped(), clicks.OwnParameter+"="+sealed)
 }
 
 func (s *Service) registerCustomerLinks(to *endpoint.Operations) {

@@ -31,7 +31,7 @@ const (
 type listCustomersInput struct {
 	CustomerDomain
 	Tier   string `query:"tier" enum:"key,high,potential,lost" doc:"Only customers in this tier."`
-	Link   string `query:"link" maxLength:"800" doc:"Short link, such as go.example.com/spring: each customer is returned with their own link to it. If it is a live code that requires passes, their link includes a pass that is valid for a week."`
+	Link   string `query:"link" maxLength:"2300" doc:"Short link, such as go.example.com/spring: each customer is returned with their own link to it. If it is a live code that requires passes, their link includes a pass that is valid for a week."`
 	Moved  string `query:"moved" enum:"risen,leaving" doc:"risen: only customers who have moved to a better tier this month. leaving: only customers who will count as lost within a week."`
 	Cursor uint32 `query:"cursor" doc:"next_cursor of the previous page."`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"10000" doc:"Maximum number of customers per page."`

@@ -23,7 +23,7 @@ import (
 
 type listAuditInput struct {
 	Token  string    `query:"token" maxLength:"64" doc:"Only changes by this user (id or name) or token (id), or by the control plane itself (system)."`
-	Entity string    `query:"entity" maxLength:"400" doc:"Only changes to this entity, such as go.example.com/slug; a * at the end matches anything that follows. For a large batch, only the first few entities are recorded."`
+	Entity string    `query:"entity" maxLength:"2300" doc:"Only changes to this entity, such as go.example.com/slug; a * at the end matches anything that follows. For a large batch, only the first few entities are recorded."`
 	From   time.Time `query:"from" doc:"Only records at or after this time."`
 	To     time.Time `query:"to" doc:"Only records before this time."`
 	Cursor string    `query:"cursor" doc:"next_cursor of the previous page."`

@@ -103,6 +103,9 @@ func (s *Service) getLink(ctx context.Context, in *getLinkInput) (*LinkOutput, e
 		if hasQuota && endpoint.CallerOf(ctx).SeesClicks() {
 			body.VisitsLeft = &left
 		}
+		if err := body.showChain(state.NewLinkChains(r)); err != nil {
+			return err
+		}
 		return body.showDead(r, checker.View)
 	})
 	if err != nil {

@@ -24,6 +24,7 @@ type LinkBody struct {
 	URLHost       string      `json:"url_host" doc:"Host of the destination, with internationalised names in Unicode."`
 	VisitsLeft    *uint64     `json:"visits_left,omitempty" doc:"Remaining visits that no edge has reserved; returned only when you fetch a single link that has a quota. The remaining visits are split evenly among the edges; each reserves up to a quarter of its share, and releases them a minute after its last visit."`
 	Dead          *deadBody   `json:"dead,omitempty" doc:"Only when links are read or listed: present if the domain has check_destinations, and several checks in a row found that the destination no longer exists. The link still redirects."`
+	Chain         *linkChain  `json:"chain,omitempty" doc:"Only when links are read or listed: present if the destination is another link."`
 	Clicks        *linkClicks `json:"clicks,omitempty" doc:"Only when links or uses of kits are listed: clicks in the last 30 days, under all of the link's slugs."`
 	MixedHosts    bool        `json:"mixed_script" doc:"Whether the destination's host mixes scripts in one word, and so may imitate another."`
 	Warnings      []string    `json:"warnings" doc:"Why the destination's host is suspicious: mixed_script (it mixes scripts in one word) or look_alike (it has letters that look like other letters). In the response to a change also reaches_nobody or reaches_some: see reach."`
@@ -59,6 +60,19 @@ type deadBody struct {
 func (l *LinkBody) showDead(r raftstore.Reader, view *catalog.View) error {
 	death, err := listing.DeathOf(r, view, &l.Link)
 	l.Dead = (*deadBody)(death)
+	return err
+}
+
+// linkChain is the way from a link's destination through other links.
+type linkChain struct {
+	Addresses []string `json:"addresses" doc:"From the destination to where visitors arrive."`
+	Loop      bool     `json:"loop" doc:"The way repeats itself, so visitors never arrive. Deleting a link can leave others in a loop."`
+}
+
+// showChain sets Chain if the link's destination is another link.
+func (l *LinkBody) showChain(chains *state.LinkChains) error {
+	chain, err := chains.Of(&l.Link)
+	l.Chain = (*linkChain)(chain)
 	return err
 }
 

@@ -20,6 +20,7 @@ type listLinksInput struct {
 	LinkPage
 	Sort       string `query:"sort" enum:"newest,slug,clicks" default:"newest" doc:"Order of the links; clicks: links with the most clicks by people in the last 30 days first. A link that is clicked between requests for two pages may be missing from both or appear on both."`
 	Dead       bool   `query:"dead" doc:"Only links whose destinations no longer exist."`
+	Chained    bool   `query:"chained" doc:"Only links whose destination is another link, newest first. A page may be empty without being the last."`
 	ExternalID string `query:"external_id" doc:"Only links with this external id: at most one on each domain."`
 	Stale      string `query:"stale" enum:"ok" doc:"ok: accept this node's copy, which may be stale."`
 }
@@ -28,7 +29,7 @@ type listLinksInput struct {
 type linkList struct {
 	Links      []LinkBody `json:"links" doc:"In the requested order. A page may be short without being the last; an empty one is the last, unless preparing is true."`
 	NextCursor string     `json:"next_cursor,omitempty" doc:"Cursor for the next page; absent on the last."`
-	Total      *int       `json:"total,omitempty" doc:"Number of links on all pages; absent with \"dead\", and while a new node builds its search index."`
+	Total      *int       `json:"total,omitempty" doc:"Number of links on all pages; absent with \"dead\" or \"chained\", and while a new node builds its search index."`
 	Estimate   bool       `json:"total_estimated,omitempty" doc:"Whether total is an estimate, because many links match the text."`
 	Preparing  bool       `json:"preparing,omitempty" doc:"Whether the node's search index is still incomplete. Until it is complete, recent changes may be missing; on a new node, pages may be short or empty, and there is no total."`
 	Indexed    *int       `json:"indexed_percent,omitempty" doc:"How much of its search index a new node has built, in percent; absent once the index is complete."`
@@ -73,6 +74,11 @@ func (s *Service) listRequest(ctx context.Context, in *listLinksInput) (listing.
 	if in.Dead && request.Order.NeedsIndex() {
 		return request, endpoint.InvalidField("sort", in.Sort,
 			"cannot be combined with dead: dead links are listed newest first")
+	}
+	request.Query.Chained = in.Chained
+	if in.Chained && request.Order.NeedsIndex() {
+		return request, endpoint.InvalidField("sort", in.Sort,
+			"cannot be combined with chained: chains are listed newest first")
 	}
 	if request.Order == listing.ByClicks && !endpoint.CallerOf(ctx).SeesClicks() {
 		return request, endpoint.ErrNoClicks
@@ -119,8 +125,12 @@ func showPage(source listing.Source, page listing.Page) (linkList, error) {
 		Preparing:  page.Preparing,
 		Indexed:    page.Indexed,
 	}
+	chains := state.NewLinkChains(source.Reader)
 	for i, l := range page.Links {
 		list.Links[i] = ShowLink(source.View, l)
+		if err := list.Links[i].showChain(chains); err != nil {
+			return linkList{}, err
+		}
 		if err := list.Links[i].showDead(source.Reader, source.View); err != nil {
 			return linkList{}, err
 		}

@@ -21,7 +21,7 @@ const maxReportText = 1000
 type createReportInput struct {
 	Body struct {
 		Domain string `json:"domain" maxLength:"253"`
-		Slug   string `json:"slug" maxLength:"1024"`
+		Slug   string `json:"slug" maxLength:"6000"`
 		Reason string `json:"reason" enum:"fraud,spam,illegal,other" doc:"What is wrong with the link."`
 		Text   string `json:"text,omitempty" maxLength:"1000" doc:"More details."`
 	}

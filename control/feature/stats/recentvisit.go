@@ -24,7 +24,7 @@ const (
 
 type recentVisitsInput struct {
 	Domain string `query:"domain" doc:"Only visits to this domain; default: all domains, or the default domain if slug is given."`
-	Slug   string `query:"slug" maxLength:"512" doc:"Only visits to this link."`
+	Slug   string `query:"slug" maxLength:"2000" doc:"Only visits to this link."`
 	Limit  int    `query:"limit" default:"20" minimum:"1" maximum:"200" doc:"Maximum number of visits."`
 }
 
@@ -108,7 +108,7 @@ func showVisit(visit *sampledVisit, platformIDs map[uint8]string) recentVisit {
 	shown := recentVisit{
 		At:       time.Unix(visit.Time, 0).UTC(),
 		Domain:   clicks.CleanValue(domain),
-		Slug:     clicks.CleanValue(slug),
+		Slug:     clicks.CleanSlug(slug),
 		Platform: platformIDs[visit.Platform],
 		OS:       platformIDs[visit.OS],
 		Region:   clicks.CleanValue(string(visit.Region)),

@@ -25,7 +25,7 @@ type putWebhookInputBody struct {
 	URL    string   `json:"url" maxLength:"2048" doc:"Where events are sent: an http or https address on the public internet, or, with the format mail, a mailto address."`
 	Events []string `json:"events,omitempty" doc:"Types of events: link.created, link.updated, link.banned, link.expired, link.deleted, link.restored, link.quota_reached, link.dead, link.first_click, live.due, live.unreachable, week.today, campaign.report, campaign.off_course, app_silent, rules.risky_change, clicks; default: all but clicks, which are sent once a second. With none alone, it gets only the reports of the campaigns that choose it."`
 	Domain string   `json:"domain,omitempty" maxLength:"253" doc:"Only events for links on this domain; default: all domains, or the default domain if slug is given."`
-	Slug   string   `json:"slug,omitempty" maxLength:"512" doc:"Only events for this link, even after a rename that keeps this slug as an alias."`
+	Slug   string   `json:"slug,omitempty" maxLength:"2000" doc:"Only events for this link, even after a rename that keeps this slug as an alias."`
 	Tag    string   `json:"tag,omitempty" maxLength:"64" doc:"Only events for links that have this tag."`
 	Format string   `json:"format,omitempty" enum:"generic,wecom,dingtalk,feishu,slack,mail" doc:"Message format; default generic."`
 	Secret *string  `json:"secret,omitempty" maxLength:"256" doc:"Key that deliveries are signed with; if left out, the current one is kept; empty: none."`

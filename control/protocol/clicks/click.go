@@ -16,7 +16,7 @@ type Click struct {
 // AppendSubjects appends the subjects that a click on a domain counts for: the domain,
 // its link and its campaign, if any; or OfMissing if the link does not exist.
 func (c *Click) AppendSubjects(to []Subject, domain link.Domain) []Subject {
-	slug, campaign := CleanValue(c.Values[Slug]), CleanValue(c.Values[Campaign])
+	slug, campaign := CleanSlug(c.Values[Slug]), CleanValue(c.Values[Campaign])
 	if c.Missing {
 		return append(to, Subject{Kind: OfMissing, Domain: domain})
 	}

@@ -246,7 +246,7 @@ func (r *reader) list(to *List) (dimension Dimension, total Count, err error) {
 		switch {
 		case r.short:
 			return dimension, total, nil // end returns the error
-		case len(name) == 0 || !isClean(name):
+		case len(name) == 0 || !isClean(name, dimension.maxValue()):
 			return dimension, total, fmt.Errorf("%w: value %q", ErrMalformed, name)
 		case bytes.Compare(last, name) >= 0:
 			return dimension, total, fmt.Errorf("%w: values are not in order", ErrMalformed)

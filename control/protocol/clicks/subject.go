@@ -95,8 +95,15 @@ func CutHead(b []byte) (h Head, rest []byte, err error) {
 		return h, rest, nil
 	case h.Kind < OfDomain || h.Kind > OfMissing:
 		return h, nil, fmt.Errorf("%w: kind %d", ErrMalformed, h.Kind)
-	case len(domain) == 0 || len(domain) > maxDomain || named != (len(name) > 0) || h.Name != CleanValue(h.Name):
+	case len(domain) == 0 || len(domain) > maxDomain || named != (len(name) > 0) || !h.hasCleanName():
 		return h, nil, fmt.Errorf("%w: domain %q, name %q", ErrMalformed, domain, name)
 	}
 	return h, rest, nil
+}
+
+func (s Subject) hasCleanName() bool {
+	if s.Kind == OfLink {
+		return isClean(s.Name, link.MaxAddress)
+	}
+	return isClean(s.Name, MaxValue)
 }

@@ -90,7 +90,7 @@ func (s *Sum) Count(click *Click) {
 	}
 	b.Hours[min(max(click.Hour, 0), Hours-1)].Add(one)
 	for d, value := range click.Values {
-		if value = CleanValue(value); value == "" || s.Kind == OfLink && Dimension(d) == Slug {
+		if value = Dimension(d).Clean(value); value == "" || s.Kind == OfLink && Dimension(d) == Slug {
 			continue
 		}
 		i, found := b.find(Dimension(d))

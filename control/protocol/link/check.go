@@ -68,7 +68,7 @@ func checkSection(section, flags byte, body []byte) error {
 		must = 0
 		fallthrough
 	case sectionDestination:
-		if len(body) > MaxURL || !SafeLocation(body) {
+		if len(body) > MaxURL || !safeTarget(body) {
 			return malformed("a URL is not safe to serve")
 		}
 	case sectionAllow, sectionGuard:
@@ -83,7 +83,7 @@ func checkSection(section, flags byte, body []byte) error {
 		if err := checkFilters(body); err != nil {
 			return err
 		}
-	case sectionNotBefore, sectionQuota, sectionPassword, sectionRefused:
+	case sectionNotBefore, sectionQuota, sectionPassword, sectionRefused, sectionIfMissing:
 		if err := checkGate(section, body); err != nil {
 			return err
 		}
@@ -196,7 +196,7 @@ func checkOptional(section byte, body []byte) error {
 		return malformed("its time of creation is invalid")
 	case section == sectionReason && (len(body) == 0 || len(body) > MaxTitle*utf8.UTFMax || !utf8.Valid(body)):
 		return malformed("its reason is invalid")
-	case section == sectionMainSlug && (len(body) == 0 || len(body) > MaxSlug || bytes.IndexByte(body, 0) >= 0):
+	case section == sectionMainSlug && (len(body) == 0 || len(body) > MaxAddress || bytes.IndexByte(body, 0) >= 0):
 		return malformed("its main slug is invalid")
 	}
 	return nil

@@ -37,6 +37,7 @@ type DestinationPolicy struct {
 	FoldCase bool
 
 	placeholders bool // keep "%s": see Placeholder
+	paths        bool // accept a path on the visited host
 }
 
 // allows reports whether a scheme is that of the web, or enabled.
@@ -86,6 +87,9 @@ func ParseDestination(raw string, policy DestinationPolicy) (Destination, error)
 
 func parseDestination(raw string, policy DestinationPolicy) (Destination, *FieldError) {
 	s := strings.TrimSpace(raw)
+	if policy.paths && IsPath(s) && !strings.HasPrefix(s, "//") {
+		return parsePath(s, policy)
+	}
 	if !policy.allows(s[:schemeLen(s)]) {
 		if err := refuseShareText(s); err != nil {
 			return Destination{}, err
@@ -366,7 +370,7 @@ func ParsePath(s string) (string, error) {
 		return "", err
 	}
 	if !strings.HasPrefix(s, "/") || strings.HasPrefix(s, "//") {
-		return "", refuseURL(s, "is not a path", "begin it with one slash; browsers take what follows two for a host")
+		return "", refuseURL(s, "is not a path", onlyOneSlash)
 	}
 	return string(appendTail(nil, s, false)), nil
 }

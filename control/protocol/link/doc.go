@@ -15,10 +15,21 @@
 //
 //	domain  lower-case ASCII, never empty, without 0x00
 //	0x00
-//	slug    NFC UTF-8, 1–128 bytes, without 0x00
+//	slug    NFC UTF-8, 1–128 bytes, without 0x00; or an old address
 //
 // and its bucket the low 12 bits of the key's CRC-32C (Castagnoli). Changing
 // either breaks compatibility.
+//
+// # Old addresses
+//
+// A slug with more than 128 bytes, a "%", a "?" or a slash at its end is an old address, of at most 2,000 bytes: a
+// path, a query after "?", or both. In its canonical form both are decoded and in NFC, and then only these are
+// percent-encoded, in upper case: bytes that are not UTF-8, control and invisible characters, and "%#\"; in the path
+// also "?", and a plus or a space at its end; in names and values also spaces and "&=+*". Parameters are sorted by name
+// and value, each occurs once, and an empty value has no "=". Changing this breaks compatibility.
+//
+// Their records are stored under their slugs. The feed names the [Form]s of each domain's old addresses, from which
+// [AddressFinder] makes the slugs to look up. An edge that does not know forms finds no old address.
 //
 // # Record, format 1
 //
@@ -31,9 +42,9 @@
 //	     1    1 kind           1 redirect, 2 live code
 //	     2    1 state          1 active, 2 paused, 3 archived, 4 banned
 //	     3    1 flags          which sections exist, so that accessors can skip the search:
-//	                           bit 0 sections 2 and 3, bit 1 section 5, bit 2 sections 6 to 9, bit 3 sections
-//	                           10, 11 and 21, bit 4 sections 12, 13 and 19, bit 5 sections 14 to 16; the others are
-//	                           reserved
+//	                           bit 0 sections 2 and 3, bit 1 section 5, bit 2 sections 6 to 9 and 25, bit 3
+//	                           sections 10, 11 and 21, bit 4 sections 12, 13 and 19, bit 5 sections 14 to 16; the others
+//	                           are reserved
 //	     4    2 status         u16: 301, 302, 307 or 308
 //	     6    2 length         u16, bytes in the whole record
 //	     8    8 index          u64, Raft index of the last change
@@ -82,7 +93,7 @@
 //	                           requested path below the slug or, when that is empty, by this default: an encoded
 //	                           path, or nothing. In all targets, "{source}" is replaced by where the visitor found
 //	                           the link; older edges leave it
-//	  20 no   main slug        1 to 128 bytes: the record is stored under an alias of the link with this slug
+//	  20 no   main slug        1 to 2,000 bytes: the record is stored under an alias of the link with this slug
 //	  21 yes  live code        all links of kind 2 have one: u8 days that a visitor keeps the same group (1 to 30);
 //	                           title, notice, slug that a closed live code leads to, text of the page that leads
 //	                           there, and the key of passes, each u16 length and UTF-8; up to 64 groups, each: u32
@@ -98,6 +109,10 @@
 //	                           6, at least 1
 //	  24 no   former topics    of a live code, for each: the former name and the present one, each after its length
 //	                           as u8. An edge that skips it lets the visitors of an old poster choose their topic
+//	  25 yes  if missing       nothing: on a site, the link answers only after the origin has answered 404 or 410
+//
+// The URLs in sections 1, 4, 9, 10 and 11 may be paths, which begin with exactly one slash. An edge that does not know
+// paths takes such a record for malformed, and serves 503 for its link.
 //
 // An empty set, an empty URL and everything else that is not used has no section, so that equal
 // links have equal bytes. Edges may skip the fallback: one that does not know it answers 410

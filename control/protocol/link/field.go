@@ -93,11 +93,11 @@ type Field struct {
 var Fields = withIndexes([]Field{
 	{Name: "id"},
 	{Name: "domain", Set: SetOnCreate, English: "Domain", Chinese: "域名", Request: "One of the registered domains; default: the default domain, or the token's domain if the token is limited to one.", Import: true, Export: true, Columns: []string{"host", "shortdomain", "域名", "kurzdomain", "網域"}},
-	{Name: "slug", Set: SetOnCreate, English: "Custom ending", Chinese: "短链后缀", Own: true, Request: "Path of the link: 1 to 128 bytes of UTF-8; default: a free one is chosen. A slug that ends in /* matches every path below it.", Import: true, Export: true, Columns: []string{
+	{Name: "slug", Set: SetOnCreate, English: "Custom ending", Chinese: "短链后缀", Own: true, Request: "Path of the link: 1 to 128 bytes of UTF-8; default: a free one is chosen. A slug that ends in /* matches every path below it. An old address of a site may have up to 2,000 bytes, percent-encoding, a slash at its end and a query, such as p.php?id=5.", Import: true, Export: true, Columns: []string{
 		"shortcode", "shortname", "ending", "keyword", "slashtag", "backhalf", "custombackhalf", "alias", "code", "key", "path", "source", "address", "from", "fromurl", "old", "sourceurl", "oldurl", "redirectfrom", "origin", "短码", "短名", "后缀", "短链后缀",
 		"kürzel", "kuerzel", "kurzcode", "kurzname", "endung", "pfad", "quelle", "quellurl", "von", "alteurl", "alteadresse", "短碼",
 	}},
-	{Name: "url", Set: SetAlways, English: "Leads to", Chinese: "目标网址", Own: true, Required: true, Request: "Destination: an http or https address, or an app address whose scheme is enabled; at most 8,192 bytes. If the slug ends in /*, %s in its path, query or fragment is replaced by what follows the slug. {source} in its query is replaced by the place where the visitor found the link.", Edges: true, Import: true, Export: true, Columns: []string{
+	{Name: "url", Set: SetAlways, English: "Leads to", Chinese: "目标网址", Own: true, Required: true, Request: "Destination: an http or https address, a path on the link's domain such as /new, or an app address whose scheme is enabled; at most 8,192 bytes. If the slug ends in /*, %s in its path, query or fragment is replaced by what follows the slug. {source} in its query is replaced by the place where the visitor found the link.", Edges: true, Import: true, Export: true, Columns: []string{
 		"longurl", "webaddress", "landingpage", "destination", "destinationurl", "target", "targeturl", "originalurl", "to", "tourl", "newurl", "new", "redirectto", "redirecturl", "ziel",
 		"网址", "链接", "落地页", "落地页网址", "长链接", "长网址", "原链接", "原始链接", "目标链接", "目标网址", "跳转链接",
 		"zielurl", "zieladresse", "ziellink", "zielseite", "langeurl", "langurl", "langerlink", "originallink", "weiterleitungsziel", "weiterleitungan", "nach", "neueurl", "neueadresse", "webadresse", "網址", "連結", "目標網址", "原始網址",
@@ -158,6 +158,10 @@ var Fields = withIndexes([]Field{
 		Flag: "click-parameter", Usage: "`name` of the query parameter that passes the click's id to the destination, for reporting orders", Label: "click id in",
 	},
 	{Name: "page", Set: SetAlways, English: "Page of links", Chinese: "链接页", Version: 7, Edges: true},
+	{
+		Name: "if_missing", Set: SetAlways, English: "Only if the page is missing", Chinese: "仅在页面不存在时跳转",
+		Version: 8, Edges: true, Import: true,
+	},
 })
 
 // withIndexes fills in the index in Link of each row's field.

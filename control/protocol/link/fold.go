@@ -8,9 +8,9 @@ import (
 )
 
 // Fold returns the form of a slug for case-insensitive comparison. It may be a
-// few bytes longer than MaxSlug; then it matches no slug. Folding is
-// idempotent.
-func (s Slug) Fold() Slug { return Slug(AppendFold(nil, []byte(s))) }
+// few bytes longer than the slug. The query of an old address keeps its case.
+// Folding is idempotent.
+func (s Slug) Fold() Slug { return Slug(appendFoldedAddress(nil, []byte(s))) }
 
 // AppendFold appends the folded form of a slug in NFC to dst. It does not
 // allocate beyond dst for ASCII.

@@ -71,7 +71,7 @@ func (l *Link) normalizeRefused(p *Problems, policy DestinationPolicy) {
 		l.Refused = RefusedPage
 	case RefusedNotFound:
 	default:
-		if !strings.Contains(l.Refused, ":") {
+		if !strings.Contains(l.Refused, ":") && !IsPath(l.Refused) {
 			p.add("refused", l.Refused, "is unknown", "use page, 404 or a URL")
 			return
 		}
@@ -122,8 +122,8 @@ func oneOf(p *Problems, field, word string, names []string) string {
 }
 
 // HasGates reports whether the link has any gates besides state, expiry and
-// platforms: an opening time, a quota, a password, or a response other than the
-// page for visitors outside its allow set.
+// platforms: an opening time, a quota, a password, a response other than the
+// page for visitors outside its allow set, or that the origin is asked first.
 func (r Record) HasGates() bool { return r[offFlags]&flagGates != 0 }
 
 // gate returns the body of a section covered by HasGates.
@@ -215,6 +215,10 @@ func checkGate(section byte, body []byte) error {
 		if len(body) != 9 || le.Uint64(body) == 0 || body[8] > 1 {
 			return malformed("its quota is invalid")
 		}
+	case sectionIfMissing:
+		if len(body) != 0 {
+			return malformed("its condition on the origin is invalid")
+		}
 	case sectionPassword:
 		if !validPasswordHash(body) {
 			return malformed("its password hash is invalid")
@@ -223,7 +227,7 @@ func checkGate(section byte, body []byte) error {
 		if len(body) == 1 && body[0] == refusedNotFound {
 			return nil
 		}
-		if len(body) < 2 || body[0] != refusedURL || len(body) > 1+MaxURL || !SafeLocation(body[1:]) {
+		if len(body) < 2 || body[0] != refusedURL || len(body) > 1+MaxURL || !safeTarget(body[1:]) {
 			return malformed("its response to refused visitors is invalid")
 		}
 	}

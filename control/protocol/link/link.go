@@ -26,8 +26,8 @@ const (
 type Link struct {
 	ID          string     `json:"id" doc:"Identifies the link permanently, even if its slug changes."`
 	Domain      Domain     `json:"domain" doc:"Host of the link, in lower case and without a port; internationalized names are in punycode."`
-	Slug        Slug       `json:"slug" doc:"Path of the link below its domain: 1 to 128 bytes of UTF-8; slashes separate segments."`
-	URL         string     `json:"url" doc:"Destination: an http or https address, or an app address whose scheme is enabled; at most 8,192 bytes. Returned in canonical form."`
+	Slug        Slug       `json:"slug" doc:"Path of the link below its domain: 1 to 128 bytes of UTF-8; slashes separate segments. An old address of a site may have up to 2,000 bytes, percent-encoding, a slash at its end and a query."`
+	URL         string     `json:"url" doc:"Destination: an http or https address, a path on the link's domain such as /new, or an app address whose scheme is enabled; at most 8,192 bytes. Returned in canonical form."`
 	Kind        Kind       `json:"kind" doc:"What the link does: redirect, or live for a live code."`
 	Title       string     `json:"title" doc:"Title for people, at most 200 characters."`
 	Tags        []string   `json:"tags" doc:"Words to find the link by: at most 32, each up to 64 bytes long. Returned sorted and without duplicates."`
@@ -73,6 +73,8 @@ type Link struct {
 	ClickParameter string `json:"click_parameter" doc:"Name of the parameter in which destinations get the click's id, such as sclid, so that POST /v1/conversions can say which click an order came from; empty: none. Redirects with 301 and 308 never include one, because browsers cache them."`
 
 	Page *Page `json:"page" doc:"Buttons on a page that visitors see instead of being redirected, for a profile or a poster. While no button is shown, visitors go to url. null = it redirects."`
+
+	IfMissing bool `json:"if_missing" doc:"The link applies only if the domain's origin answers 404 or 410 for the address. On a domain without an origin it always applies."`
 
 	// LastSlot is the highest id that a group of the link's live code has had.
 	LastSlot uint32 `json:"-" doc:"Never shown."`
@@ -197,8 +199,9 @@ func (l *Link) recordFields(set func(ids []string) (Platforms, error)) (f Record
 		UTM: l.added(), ForwardPath: l.Forward.Path, Placeholders: l.Placeholders, Query: QueryMode(max(slices.Index(queryNames, l.Forward.Query), 0)),
 		IOS: l.DeepLinks.IOS, Created: l.CreatedAt.Unix(), Reason: l.BanReason, Live: l.liveFields(), Tags: l.Tags, Campaign: l.Campaign,
 	}
+	f.IfMissing = l.IfMissing
 	if l.Placeholders {
-		f.Default = Slug(l.Forward.Default).Escaped()
+		f.Default = escapePath(l.Forward.Default, "")
 	}
 	if f.Allow, err = set(l.Allow); err != nil {
 		return f, err

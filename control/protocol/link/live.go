@@ -229,7 +229,7 @@ func (l *Link) normalizeNext(p *Problems, live *Live) {
 	}
 	next, err := parseSlug(string(live.Next))
 	switch {
-	case err != nil:
+	case err != nil, next.IsOldAddress():
 		p.add("live.next", string(live.Next), "is not a valid slug", "use the slug of another live code or link")
 	case next == l.Slug:
 		p.add("live.next", string(next), "is the live code itself", "specify the slug of another live code")

@@ -7,10 +7,17 @@ import "encoding/binary"
 // at or below 0x20, no 0x7f, none from 0x80 on and no backslash. It is the
 // edge's last check, not a parser: ParseDestination decides where a link may
 // point to. It does not allocate.
-func SafeLocation(b []byte) bool {
-	if schemeLen(b) == 0 {
-		return false
+func SafeLocation(b []byte) bool { return schemeLen(b) > 0 && safeBytes(b) }
+
+// safeTarget is SafeLocation where a path may stand, too.
+func safeTarget(b []byte) bool {
+	if IsPath(b) {
+		return LeadingSlash(b[1:]) == 0 && safeBytes(b)
 	}
+	return SafeLocation(b)
+}
+
+func safeBytes(b []byte) bool {
 	if len(b) < 8 {
 		for _, c := range b {
 			if c <= 0x20 || c >= 0x7f || c == '\\' {

@@ -22,14 +22,16 @@ import (
 func (l *Link) Normalize(policy DestinationPolicy) Problems {
 	var p Problems
 	l.normalizeKey(&p)
-	targets := policy
+	redirects := policy // Apps, codes and buttons need whole addresses.
+	redirects.paths = true
+	targets := redirects
 	targets.placeholders = l.answersBelow()
-	l.normalizeURLs(&p, targets, policy)
+	l.normalizeURLs(&p, targets, redirects)
 	l.normalizeAliases(&p)
 	l.normalizeWords(&p)
 	l.normalizeBehavior(&p)
 	l.normalizeSets(&p)
-	l.normalizeGates(&p, policy)
+	l.normalizeGates(&p, redirects)
 	l.normalizeTargets(&p, targets)
 	l.normalizePlaceholders(&p)
 	l.normalizeForward(&p)
@@ -39,6 +41,7 @@ func (l *Link) Normalize(policy DestinationPolicy) Problems {
 	l.normalizePage(&p)
 	if len(p) == 0 {
 		l.checkApp(&p)
+		l.checkOldAddresses(&p)
 		l.checkTotalURLs(&p)
 		l.checkVisitNumbers(&p)
 	}

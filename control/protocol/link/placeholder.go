@@ -43,7 +43,8 @@ func (l *Link) FindPlaceholders() bool {
 		}
 	}
 	return slices.ContainsFunc(targets, func(url string) bool {
-		return below && strings.HasPrefix(url, "http") && strings.Contains(url, Placeholder) || strings.Contains(url, SourcePlaceholder)
+		isWeb := strings.HasPrefix(url, "http") || IsPath(url)
+		return below && isWeb && strings.Contains(url, Placeholder) || strings.Contains(url, SourcePlaceholder)
 	})
 }
 

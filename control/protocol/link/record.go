@@ -59,10 +59,11 @@ const (
 	sectionLabels       = 22 // read where a filter asks for it, and checked then
 	sectionPage         = 23
 	sectionFormerTopics = 24
+	sectionIfMissing    = 25
 
 	flagSets       = 1 << 0 // in the record's head
 	flagFilters    = 1 << 1 // the same
-	flagGates      = 1 << 2 // sections 6 to 9
+	flagGates      = 1 << 2 // sections 6 to 9 and 25
 	flagTargets    = 1 << 3 // sections 10, 11 and 21
 	flagForwarding = 1 << 4 // sections 12, 13 and 19
 	flagShown      = 1 << 5 // sections 14 to 16
@@ -70,7 +71,7 @@ const (
 	setBytes       = 32
 	flagsExtra     = flagGates | flagTargets | flagForwarding | flagShown
 	knownFlags     = flagSets | flagFilters | flagsExtra
-	lastSection    = sectionFormerTopics
+	lastSection    = sectionIfMissing
 )
 
 // groupFlags maps each section to the flag of the head that is set when it
@@ -81,6 +82,7 @@ var groupFlags = [lastSection + 1]byte{
 	sectionRoutes: flagTargets, sectionSplit: flagTargets, sectionLive: flagTargets,
 	sectionForward: flagForwarding, sectionUTM: flagForwarding, sectionPlaceholders: flagForwarding,
 	sectionIOS: flagShown, sectionAndroid: flagShown, sectionCard: flagShown,
+	sectionIfMissing: flagGates,
 }
 
 // RecordChecks is the version of CheckRecord's rules: checked records that were
@@ -140,6 +142,7 @@ func (r Record) extraFields(f *RecordFields) {
 	}
 	f.NotBefore, f.Password, f.Created, f.Reason = r.NotBefore(), string(r.PasswordHash()), r.Created(), string(r.BanReason())
 	f.Quota, f.QuotaServe = r.Quota()
+	f.IfMissing = r.IfMissing()
 	refused, notFound := r.Refused()
 	f.RefusedURL, f.RefusedNotFound = string(refused), notFound
 	f.Routes, f.Split, f.SplitByCookie = r.Routes().fields(), r.Split().fields(), r.Split().ByCookie()

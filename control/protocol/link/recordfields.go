@@ -26,6 +26,7 @@ type RecordFields struct {
 	Password        string // as PasswordHash writes it, "" = none
 	RefusedNotFound bool   // for visitors outside Allow
 	RefusedURL      string // the same, "" = none; not both
+	IfMissing       bool   // only where the origin has nothing
 
 	Routes        []RouteFields
 	Split         []ShareFields
@@ -63,6 +64,7 @@ func (f *RecordFields) flags() (flags byte) {
 		{flagSets, !f.Allow.IsEmpty() || !f.Guard.IsEmpty()},
 		{flagFilters, len(f.Filters) > 0},
 		{flagGates, f.NotBefore != 0 || f.Quota != 0 || f.Password != "" || f.RefusedNotFound || f.RefusedURL != ""},
+		{flagGates, f.IfMissing},
 		{flagTargets, len(f.Routes)+len(f.Split) > 0 || f.Live != nil},
 		{flagForwarding, f.Query != QueryOff || f.ForwardPath || f.UTM != "" || f.Placeholders},
 		{flagShown, f.IOS != "" || f.Android.Package != "" || f.Card.Title != ""},
@@ -169,7 +171,11 @@ func (f *RecordFields) appendSections(b []byte) (_ []byte, err error) {
 		b = append(appendSectionHead(b, sectionLabels, 0, 1+len(f.Campaign)+len(tags)), byte(len(f.Campaign)))
 		b = append(append(b, f.Campaign...), tags...)
 	}
-	return appendFormerTopics(appendPage(b, f.Page), f.Live)
+	b, err = appendFormerTopics(appendPage(b, f.Page), f.Live)
+	if f.IfMissing {
+		b = appendSectionHead(b, sectionIfMissing, flagMust, 0)
+	}
+	return b, err
 }
 
 func appendSectionHead(b []byte, section, flags byte, length int) []byte {

@@ -30,7 +30,7 @@ func checkRoutes(body []byte) error {
 		if end > len(rest) {
 			return malformed("a route is cut off")
 		}
-		if to := rest[conditions:end]; len(to) > MaxURL || !SafeLocation(to) {
+		if to := rest[conditions:end]; len(to) > MaxURL || !safeTarget(to) {
 			return malformed("a route's destination is not safe to serve")
 		}
 		need, visits, err := checkConditions(rest[routeHead:conditions])

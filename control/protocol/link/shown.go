@@ -81,6 +81,13 @@ func (l *Link) checkApp(p *Problems) {
 	if strings.HasPrefix(l.URL, "http") {
 		return
 	}
+	if IsPath(l.URL) {
+		if l.DeepLinks != (DeepLinks{}) {
+			p.add("deep_links", l.URL, "cannot be combined with a destination that is a path",
+				"leave it out, or specify an https destination")
+		}
+		return
+	}
 	const reason, hint = "has no effect: the destination itself opens an app, with a button", "leave it out, or specify an https destination"
 	if l.DeepLinks != (DeepLinks{}) {
 		p.add("deep_links", l.URL, reason, hint)

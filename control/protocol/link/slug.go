@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// MaxSlug is the length of the longest slug in bytes. Changing this breaks
-// compatibility.
+// MaxSlug is the length in bytes of the longest slug that is not an old address.
+// Changing this breaks compatibility.
 const MaxSlug = 128
 
 // DefaultSlugLength is the length of a generated slug when none is given: 56^7
@@ -24,19 +24,20 @@ const DefaultSlugLength = 7
 const slugAlphabet = "23456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnpqrstuvwxyz"
 
 // Slug is the path of a link below its domain, without the leading slash:
-// NFC UTF-8 of 1 to MaxSlug bytes. Slashes separate segments.
+// NFC UTF-8 of 1 to MaxSlug bytes, or an old address as the package comment
+// specifies it. Slashes separate segments.
 type Slug string
 
 // ParseSlug normalises s to NFC and checks it. The error is a *FieldError. jira/%s is
-// accepted for jira/*.
+// accepted for jira/*. Percent-encoding is read as in a URL.
 //
 // Besides invalid UTF-8 and slugs that are too long, it refuses: control,
 // bidirectional and invisible characters, U+FFFD (a sign of damaged text, which
 // nobody can type), white space and joiners at either end, a plus at the end
-// (it requests the preview), slashes at either end, empty, "." and ".."
-// segments (clients remove them), \ ? # and % (they have another meaning in
-// URLs), and reserved paths: those that begin with a dot, favicon.ico and
-// robots.txt in any case.
+// (it requests the preview), a slash at the beginning, empty, "." and ".."
+// segments (clients remove them), \ and # (clients do not send them), and
+// reserved paths: those that begin with a dot, favicon.ico and robots.txt in any
+// case.
 func ParseSlug(s string) (Slug, error) {
 	slug, err := parseSlug(s)
 	if err != nil {
@@ -49,8 +50,8 @@ func parseSlug(s string) (Slug, *FieldError) {
 	if s == "" {
 		return "", Refuse("slug", s, "is empty", "enter one, or leave the field out to have one generated")
 	}
-	if len(s) > 4*MaxSlug { // skip normalizing a huge text; NFC shrinks one to a third at most
-		return "", Refuse("slug", s, "is too long", fmt.Sprintf("use at most %d bytes", MaxSlug))
+	if len(s) > 4*MaxAddress { // skip normalizing a huge text
+		return "", Refuse("slug", s, "is too long", fmt.Sprintf("use at most %d bytes", MaxAddress))
 	}
 	if !utf8.ValidString(s) {
 		return "", Refuse("slug", s, "is not valid UTF-8", "write it in UTF-8")
@@ -58,35 +59,69 @@ func parseSlug(s string) (Slug, *FieldError) {
 	if head, found := strings.CutSuffix(s, "/"+Placeholder); found && head != "" {
 		s = head + "/*" // the notation of the services that made such links popular
 	}
-	s = norm.NFC.String(s)
-	if len(s) > MaxSlug {
-		return "", Refuse("slug", s, fmt.Sprintf("is %d bytes long", len(s)), fmt.Sprintf("use at most %d bytes", MaxSlug))
+	isEncoded := strings.ContainsAny(s, "%?")
+	if !isEncoded {
+		s = norm.NFC.String(s)
 	}
-	if reason := firstOf(s, unfit); reason != "" {
-		return "", Refuse("slug", s, reason, "remove it")
+	err := checkSlugText(s)
+	if err == nil && isEncoded {
+		s, err = canonicalAddress(s)
 	}
-	if i := strings.IndexAny(s, `\?#%`); i >= 0 {
-		return "", Refuse("slug", s, fmt.Sprintf("contains %q", s[i:i+1]),
-			`leave out \ ? # and %; write other characters as they are, not percent-encoded`)
+	if err == nil {
+		err = checkSlugPath(s)
 	}
-	first, _ := utf8.DecodeRuneInString(s)
-	last, _ := utf8.DecodeLastRuneInString(s)
-	switch {
-	case isBlank(first) || isBlank(last):
-		return "", Refuse("slug", s, "begins or ends with a space or an invisible character", "remove it")
-	case last == '+':
-		return "", Refuse("slug", s, "ends with +, which shows a link's preview", "choose another ending")
-	case first == '/' || last == '/':
-		return "", Refuse("slug", s, "starts or ends with a slash", "remove it; slashes go between segments")
-	case first == '.', strings.EqualFold(s, "favicon.ico"), strings.EqualFold(s, "robots.txt"):
-		return "", Refuse("slug", s, "is reserved", "choose one that is not favicon.ico or robots.txt and does not begin with a dot")
-	}
-	for segment := range strings.SplitSeq(s, "/") {
-		if segment == "" || segment == "." || segment == ".." {
-			return "", Refuse("slug", s, fmt.Sprintf("has a segment %q, which browsers remove", segment), "give every segment a name")
-		}
+	if err != nil {
+		return "", err
 	}
 	return Slug(s), nil
+}
+
+// checkSlugText checks the characters of a slug as it was written.
+func checkSlugText(s string) *FieldError {
+	if reason := firstOf(s, unfit); reason != "" {
+		return Refuse("slug", s, reason, "remove it")
+	}
+	if i := strings.IndexAny(s, `\#`); i >= 0 {
+		return Refuse("slug", s, fmt.Sprintf("contains %q", s[i:i+1]), `leave out \ and #, which browsers do not send`)
+	}
+	last, _ := utf8.DecodeLastRuneInString(s)
+	switch {
+	case isBlank(last):
+		return refuseBlankEnd(s)
+	case last == '+' && !Slug(s).HasQuery():
+		return Refuse("slug", s, "ends with +, which shows a link's preview", "choose another ending")
+	}
+	return nil
+}
+
+func refuseBlankEnd(s string) *FieldError {
+	return Refuse("slug", s, "begins or ends with a space or an invisible character", "remove it")
+}
+
+// checkSlugPath checks the length and the path of a slug in canonical form.
+func checkSlugPath(s string) *FieldError {
+	path, _, _ := strings.Cut(s, "?")
+	first, _ := utf8.DecodeRuneInString(s)
+	switch {
+	case len(s) > MaxAddress:
+		return Refuse("slug", s, fmt.Sprintf("is %d bytes long", len(s)), fmt.Sprintf("use at most %d bytes", MaxAddress))
+	case path == "": // the bare domain with a query
+		return nil
+	case isBlank(first):
+		return refuseBlankEnd(s)
+	case first == '/':
+		return Refuse("slug", s, "starts with a slash", "remove it; slashes go between segments")
+	case first == '.', strings.EqualFold(path, "favicon.ico"), strings.EqualFold(path, "robots.txt"):
+		return Refuse("slug", s, "is reserved", "choose one that is not favicon.ico or robots.txt and does not begin with a dot")
+	case Slug(path).IsPrefix() && Slug(s).IsOldAddress():
+		return Refuse("slug", s, "cannot match the paths below it", "use at most 128 bytes without % or ? for that")
+	}
+	for segment := range strings.SplitSeq(strings.TrimSuffix(path, "/"), "/") {
+		if segment == "" || segment == "." || segment == ".." {
+			return Refuse("slug", s, fmt.Sprintf("has a segment %q, which browsers remove", segment), "give every segment a name")
+		}
+	}
+	return nil
 }
 
 // isBlank reports whether r is invisible at the beginning or end of a slug.
@@ -94,19 +129,23 @@ func isBlank(r rune) bool {
 	return unicode.IsSpace(r) || r == 0x200c || r == 0x200d || r == 0x2800
 }
 
-// Escaped returns the slug percent-encoded for the path of a URL; slashes are
-// kept. As in net/url, the unreserved characters and $&+,/:;=@ are not encoded,
-// nor is the * at the end of a prefix link.
-func (s Slug) Escaped() string {
+// Escaped returns the slug percent-encoded for a URL; slashes are kept. As in
+// net/url, the unreserved characters and $&+,/:;=@ are not encoded, nor is the *
+// at the end of a prefix link. An old address keeps its escapes and its query.
+func (s Slug) Escaped() string { return escapePath(string(s), "%?") }
+
+// escapePath percent-encodes a path, except for some more characters than usual.
+func escapePath(path, kept string) string {
 	var b strings.Builder
-	b.Grow(len(s))
+	b.Grow(len(path))
 	rest := ""
-	if s.IsPrefix() {
-		s, rest = s[:len(s)-1], "*"
+	if Slug(path).IsPrefix() {
+		path, rest = path[:len(path)-1], "*"
 	}
-	for i := range len(s) {
-		c := s[i]
-		if c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || strings.IndexByte("-._~$&+,/:;=@", c) >= 0 {
+	for i := range len(path) {
+		c := path[i]
+		isAlphanumeric := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
+		if isAlphanumeric || strings.IndexByte("-._~$&+,/:;=@", c) >= 0 || strings.IndexByte(kept, c) >= 0 {
 			b.WriteByte(c)
 		} else {
 			b.WriteByte('%')

@@ -54,8 +54,8 @@ func TestParseSlug(t *testing.T) {
 func TestParseSlugRefuses(t *testing.T) {
 	for _, test := range []struct{ name, in string }{
 		{"empty", ""},
-		{"too long", strings.Repeat("a", 129)},
-		{"too long in NFC", strings.Repeat("中", 43)},
+		{"too long", strings.Repeat("a", 2001)},
+		{"too long in NFC", strings.Repeat("中", 667)},
 		{"far too long", strings.Repeat("a", 1<<20)},
 		{"invalid UTF-8", "a\xffb"},
 		{"surrogate", "a\xed\xa0\x80b"},
@@ -83,16 +83,19 @@ func TestParseSlugRefuses(t *testing.T) {
 		{"joiner last", "a\u200d"},
 		{"plus last", "a+"},
 		{"slash first", "/a"},
-		{"slash last", "a/"},
+		{"two slashes last", "a//"},
 		{"only a slash", "/"},
 		{"empty segment", "a//b"},
 		{"dot segment", "a/./b"},
 		{"dot dot segment", "a/../b"},
 		{"dot dot last", "a/.."},
 		{"backslash", `a\b`},
-		{"question mark", "a?b"},
+		{"question mark alone", "a?"},
+		{"too many parameters", "a?" + strings.Repeat("b&", 16) + "c"},
+		{"prefix with a query", "a/*?b"},
+		{"long prefix", strings.Repeat("a", 128) + "/*"},
 		{"hash", "a#b"},
-		{"percent", "a%20b"},
+		{"encoded dot segment", "a/%2e%2E/b"},
 		{"reserved dot", ".well-known/acme"},
 		{"dot", "."},
 		{"favicon", "favicon.ico"},
@@ -197,7 +200,13 @@ func FuzzParseSlug(f *testing.F) {
 		if again, err := link.ParseSlug(s); err != nil || again != slug {
 			t.Fatalf("ParseSlug(%q) = %q, again %q, %v", in, slug, again, err)
 		}
-		if len(s) < 1 || len(s) > link.MaxSlug || !utf8.ValidString(s) || !norm.NFC.IsNormalString(s) {
+		if len(s) < 1 || len(s) > link.MaxAddress || !utf8.ValidString(s) {
+			t.Fatalf("ParseSlug(%q) = %q", in, slug)
+		}
+		if strings.ContainsAny(s, "%?") { // FuzzOldAddress has these
+			return
+		}
+		if !norm.NFC.IsNormalString(s) {
 			t.Fatalf("ParseSlug(%q) = %q", in, slug)
 		}
 		u, err := url.Parse("https://example.com/" + slug.Escaped())

@@ -133,7 +133,7 @@ func checkSplit(body []byte) error {
 			return malformed("a target is cut off")
 		}
 		end := shareHead + int(le.Uint16(rest[2:]))
-		if to := rest[shareHead:end]; len(to) > MaxURL || !SafeLocation(to) {
+		if to := rest[shareHead:end]; len(to) > MaxURL || !safeTarget(to) {
 			return malformed("a target is not safe to serve")
 		}
 		sum += uint32(le.Uint16(rest))

@@ -85,7 +85,7 @@ func (e *Entry) Post(shortURL string) string {
 // date and hours.
 func (e Entry) Identity() Entry {
 	is := Entry{Title: e.Title, Days: e.Days, Date: e.Date, Hours: e.Hours}
-	is.normalize(&Problems{}, "", DestinationPolicy{})
+	is.normalize(&Problems{}, "", DestinationPolicy{paths: true})
 	return is
 }
 
@@ -104,7 +104,7 @@ func (l *Link) normalizeWeek(p *Problems, policy DestinationPolicy) {
 	entries := make([]Entry, 0, len(l.Week.Entries))
 	for i, e := range l.Week.Entries {
 		field := "week.entries[" + itoa(i) + "]"
-		e.normalize(p, field, DestinationPolicy{Schemes: policy.Schemes}) // others of our links are fine
+		e.normalize(p, field, DestinationPolicy{Schemes: policy.Schemes, paths: true}) // others of our links are fine
 		if l.isAt(e.URL, policy) {
 			p.add(field+".url", e.URL, "is the address of the link itself", "specify the URL that visitors should reach, or leave it out")
 		}

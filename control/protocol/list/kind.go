@@ -130,7 +130,7 @@ func addWord(l *safety.List, text string) string {
 
 func addSlug(l *safety.List, text string) string {
 	slug, err := link.ParseSlug(text)
-	if err != nil {
+	if err != nil || slug.IsOldAddress() {
 		return "is not a slug; write the part of a short link after its domain"
 	}
 	l.Hosts = append(l.Hosts, string(slug))

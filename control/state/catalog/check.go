@@ -56,6 +56,9 @@ func (c *Checker) Normalize(l, old *link.Link) error {
 	})
 	problems = append(problems, c.foldSlug(l)...)
 	problems = append(problems, c.checkPlaceholders(l, old)...)
+	if len(problems) == 0 {
+		problems = c.checkPaths(l)
+	}
 	if !names(problems, "domain") {
 		problems = append(problems, c.checkDomain(l.Domain)...)
 	}
@@ -87,25 +90,23 @@ func (v *View) foldSlug(l *link.Link) link.Problems {
 	if !v.Domains[l.Domain].GetFoldCase() {
 		return nil
 	}
-	l.Slug = l.Slug.Fold()
+	var problems link.Problems
+	fold := func(field string, slug link.Slug) link.Slug {
+		folded := slug.Fold()
+		if len(folded) > slug.MaxLength() {
+			problems = append(problems,
+				link.Refuse(field, string(folded), "is too long when converted to lower case", "choose a shorter one"))
+		}
+		return folded
+	}
+	l.Slug = fold("slug", l.Slug)
 	for i, alias := range l.Aliases {
-		l.Aliases[i] = string(link.Slug(alias).Fold())
+		l.Aliases[i] = string(fold(fmt.Sprintf("aliases[%d]", i), link.Slug(alias)))
 	}
 	slices.Sort(l.Aliases)
 	l.Aliases = slices.DeleteFunc(slices.Compact(l.Aliases), func(alias string) bool { return alias == string(l.Slug) })
-	var problems link.Problems
-	check := func(field, slug string) {
-		if len(slug) > link.MaxSlug {
-			problems = append(problems, &link.FieldError{Field: field, Value: slug, Reason: "is too long when converted to lower case", Hint: "choose a shorter one"})
-		}
-	}
-	check("slug", string(l.Slug))
-	for i, alias := range l.Aliases {
-		check(fmt.Sprintf("aliases[%d]", i), alias)
-	}
 	if l.Live != nil {
-		l.Live.Next = l.Live.Next.Fold()
-		check("live.next", string(l.Live.Next))
+		l.Live.Next = fold("live.next", l.Live.Next)
 	}
 	return problems
 }
@@ -124,6 +125,32 @@ func (v *View) checkPlaceholders(l, old *link.Link) link.Problems {
 		Field: "url", Value: l.URL, Reason: fmt.Sprintf("contains %s, which requires cluster version %d", link.Placeholder, state.PlaceholderVersion),
 		Hint: "run `suodi cluster finalize` first",
 	}}
+}
+
+// checkPaths refuses old addresses and destinations that are paths until all nodes support them.
+func (v *View) checkPaths(l *link.Link) (problems link.Problems) {
+	if v.version >= state.PathsVersion {
+		return nil
+	}
+	oldAddress := fmt.Sprintf("is an old address, which requires cluster version %d", state.PathsVersion)
+	path := fmt.Sprintf("is a path, which requires cluster version %d", state.PathsVersion)
+	refuse := func(field, value, reason string) {
+		problems = append(problems, link.Refuse(field, value, reason, "run `suodi cluster finalize` first"))
+	}
+	if l.Slug.IsOldAddress() {
+		refuse("slug", string(l.Slug), oldAddress)
+	}
+	for i, alias := range l.Aliases {
+		if link.Slug(alias).IsOldAddress() {
+			refuse(fmt.Sprintf("aliases[%d]", i), alias, oldAddress)
+		}
+	}
+	EachAddress(l, func(field, url string) {
+		if link.IsPath(url) {
+			refuse(field, url, path)
+		}
+	})
+	return problems
 }
 
 func (v *View) checkDomain(domain link.Domain) link.Problems {

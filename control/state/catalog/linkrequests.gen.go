@@ -12,8 +12,8 @@ import (
 // defaults.
 type LinkFields struct {
 	Domain         string         `json:"domain,omitempty" doc:"One of the registered domains; default: the default domain, or the token's domain if the token is limited to one."`
-	Slug           string         `json:"slug,omitempty" doc:"Path of the link: 1 to 128 bytes of UTF-8; default: a free one is chosen. A slug that ends in /* matches every path below it."`
-	URL            string         `json:"url" doc:"Destination: an http or https address, or an app address whose scheme is enabled; at most 8,192 bytes. If the slug ends in /*, %s in its path, query or fragment is replaced by what follows the slug. {source} in its query is replaced by the place where the visitor found the link."`
+	Slug           string         `json:"slug,omitempty" doc:"Path of the link: 1 to 128 bytes of UTF-8; default: a free one is chosen. A slug that ends in /* matches every path below it. An old address of a site may have up to 2,000 bytes, percent-encoding, a slash at its end and a query, such as p.php?id=5."`
+	URL            string         `json:"url" doc:"Destination: an http or https address, a path on the link's domain such as /new, or an app address whose scheme is enabled; at most 8,192 bytes. If the slug ends in /*, %s in its path, query or fragment is replaced by what follows the slug. {source} in its query is replaced by the place where the visitor found the link."`
 	Title          string         `json:"title,omitempty" doc:"Title for people, at most 200 characters."`
 	Tags           []string       `json:"tags,omitempty" doc:"Words to find the link by: at most 32, each up to 64 bytes long. Returned sorted and without duplicates."`
 	Campaign       string         `json:"campaign,omitempty" doc:"Campaign the link belongs to, at most 64 bytes."`
@@ -43,6 +43,7 @@ type LinkFields struct {
 	ExternalID     string         `json:"external_id,omitempty" doc:"Id of the link in another system, such as an order number: at most 255 characters. No two links on a domain can have the same id."`
 	ClickParameter string         `json:"click_parameter,omitempty" doc:"Name of the parameter in which destinations get the click's id, such as sclid, so that POST /v1/conversions can say which click an order came from; empty: none. Redirects with 301 and 308 never include one, because browsers cache them."`
 	Page           *link.Page     `json:"page,omitempty" doc:"Buttons on a page that visitors see instead of being redirected, for a profile or a poster. While no button is shown, visitors go to url. null = it redirects."`
+	IfMissing      bool           `json:"if_missing,omitempty" doc:"The link applies only if the domain's origin answers 404 or 410 for the address. On a domain without an origin it always applies."`
 	Password       string         `json:"password,omitempty" doc:"Password that visitors must enter: 4 to 128 bytes. Only its hash is stored, and it is never shown."`
 }
 
@@ -79,6 +80,7 @@ func (f *LinkFields) link() *link.Link {
 		ExternalID:     f.ExternalID,
 		ClickParameter: f.ClickParameter,
 		Page:           f.Page,
+		IfMissing:      f.IfMissing,
 	}
 }
 
@@ -92,7 +94,7 @@ func (f *LinkFields) times(l *link.Link) []givenTime {
 
 // LinkPatch changes some fields of a link according to RFC 7396: absent fields stay.
 type LinkPatch struct {
-	URL            Optional[string]         `json:"url,omitempty" doc:"Destination: an http or https address, or an app address whose scheme is enabled; at most 8,192 bytes. Returned in canonical form."`
+	URL            Optional[string]         `json:"url,omitempty" doc:"Destination: an http or https address, a path on the link's domain such as /new, or an app address whose scheme is enabled; at most 8,192 bytes. Returned in canonical form."`
 	Title          Optional[string]         `json:"title,omitempty" doc:"Title for people, at most 200 characters."`
 	Tags           Optional[[]string]       `json:"tags,omitempty" doc:"Words to find the link by: at most 32, each up to 64 bytes long. Returned sorted and without duplicates."`
 	Campaign       Optional[string]         `json:"campaign,omitempty" doc:"Campaign the link belongs to, at most 64 bytes."`
@@ -121,6 +123,7 @@ type LinkPatch struct {
 	ExternalID     Optional[string]         `json:"external_id,omitempty" doc:"Id of the link in another system, such as an order number: at most 255 characters. No two links on a domain can have the same id."`
 	ClickParameter Optional[string]         `json:"click_parameter,omitempty" doc:"Name of the parameter in which destinations get the click's id, such as sclid, so that POST /v1/conversions can say which click an order came from; empty: none. Redirects with 301 and 308 never include one, because browsers cache them."`
 	Page           Optional[link.Page]      `json:"page,omitempty" doc:"Buttons on a page that visitors see instead of being redirected, for a profile or a poster. While no button is shown, visitors go to url. null = it redirects."`
+	IfMissing      Optional[bool]           `json:"if_missing,omitempty" doc:"The link applies only if the domain's origin answers 404 or 410 for the address. On a domain without an origin it always applies."`
 	Password       Optional[string]         `json:"password,omitempty" doc:"Password that visitors must enter; null or empty: none."`
 }
 
@@ -155,6 +158,7 @@ func (p *LinkPatch) apply(l *link.Link) error {
 	p.Space.Set(&l.Space)
 	p.ExternalID.Set(&l.ExternalID)
 	p.ClickParameter.Set(&l.ClickParameter)
+	p.IfMissing.Set(&l.IfMissing)
 	return errors.Join(
 		p.Quota.MergePointer(&l.Quota),
 		p.Split.MergePointer(&l.Split),

@@ -14,7 +14,7 @@ func NormalizeReserved(slugs []string) ([]string, error) {
 	normalized := make([]string, 0, len(slugs))
 	for i, slug := range slugs {
 		parsed, err := link.ParseSlug(strings.TrimSuffix(slug, "/*"))
-		if err != nil {
+		if err != nil || parsed.IsOldAddress() {
 			return nil, &link.FieldError{Field: fmt.Sprintf("reserved_slugs[%d]", i), Value: slug, Reason: "is not a valid slug"}
 		}
 		normalized = append(normalized, string(parsed.Fold()))
@@ -30,7 +30,7 @@ func (v *View) reservedBy(domain link.Domain, slug link.Slug) string {
 	if len(reserved) == 0 {
 		return ""
 	}
-	text := string(slug.Fold())
+	text, _, _ := strings.Cut(string(slug.Fold()), "?")
 	for end := range len(text) + 1 {
 		if end < len(text) && text[end] != '/' {
 			continue

@@ -87,18 +87,22 @@ const (
 	Refusal_REFUSAL_NO_VERSION        Refusal = 7 // nothing staged, or no previous version
 	Refusal_REFUSAL_KEPT              Refusal = 8 // the platform filter cannot be taken out of force
 	Refusal_REFUSAL_UNKNOWN_FILTER    Refusal = 9
-	Refusal_REFUSAL_KEY_REUSED        Refusal = 10 // the idempotency key was used for another request
-	Refusal_REFUSAL_UNKNOWN_PLATFORM  Refusal = 11 // no platform has this id
-	Refusal_REFUSAL_MALFORMED         Refusal = 12 // the operation is unknown or invalid
-	Refusal_REFUSAL_UNKNOWN_MODULE    Refusal = 13 // its chunks were not uploaded, or have expired
-	Refusal_REFUSAL_BUDGET            Refusal = 14 // too many or too large filters for edges
-	Refusal_REFUSAL_REVOKED           Refusal = 30 // the request's token was revoked or has expired
-	Refusal_REFUSAL_FORBIDDEN         Refusal = 31 // the request's token is limited to other domains
-	Refusal_REFUSAL_ALIAS             Refusal = 42 // the slug is another link's alias
-	Refusal_REFUSAL_CYCLE             Refusal = 43 // a live code would lead back to itself; the detail names the cycle
-	Refusal_REFUSAL_COLLISION         Refusal = 40 // slugs of the domain differ only by case
-	Refusal_REFUSAL_TOO_MANY_FILES    Refusal = 41 // of a domain
-	Refusal_REFUSAL_JOIN_SPENT        Refusal = 20 // another node has used the join token
+	Refusal_REFUSAL_KEY_REUSED        Refusal = 10  // the idempotency key was used for another request
+	Refusal_REFUSAL_UNKNOWN_PLATFORM  Refusal = 11  // no platform has this id
+	Refusal_REFUSAL_MALFORMED         Refusal = 12  // the operation is unknown or invalid
+	Refusal_REFUSAL_UNKNOWN_MODULE    Refusal = 13  // its chunks were not uploaded, or have expired
+	Refusal_REFUSAL_BUDGET            Refusal = 14  // too many or too large filters for edges
+	Refusal_REFUSAL_REVOKED           Refusal = 30  // the request's token was revoked or has expired
+	Refusal_REFUSAL_FORBIDDEN         Refusal = 31  // the request's token is limited to other domains
+	Refusal_REFUSAL_ALIAS             Refusal = 42  // the slug is another link's alias
+	Refusal_REFUSAL_CYCLE             Refusal = 43  // a live code would lead back to itself; the detail names the cycle
+	Refusal_REFUSAL_LOOP              Refusal = 510 // a link would lead visitors in a circle; the detail has the addresses on the way
+	Refusal_REFUSAL_LONG_CHAIN        Refusal = 511 // a link would lead through too many others; the detail has the first addresses
+	Refusal_REFUSAL_FORMS_FULL        Refusal = 512 // the domain's old addresses have too many combinations of parameters
+	Refusal_REFUSAL_TWIN              Refusal = 513 // a slug differs from another, which is the detail, only in variation selectors
+	Refusal_REFUSAL_COLLISION         Refusal = 40  // slugs of the domain differ only by case
+	Refusal_REFUSAL_TOO_MANY_FILES    Refusal = 41  // of a domain
+	Refusal_REFUSAL_JOIN_SPENT        Refusal = 20  // another node has used the join token
 	Refusal_REFUSAL_JOIN_EXPIRED      Refusal = 21
 	Refusal_REFUSAL_IDENTITY_REVOKED  Refusal = 22 // the node or its certificate
 	Refusal_REFUSAL_SUPERSEDED        Refusal = 23 // a newer certificate was issued for the node
@@ -143,6 +147,10 @@ var (
 		31:  "REFUSAL_FORBIDDEN",
 		42:  "REFUSAL_ALIAS",
 		43:  "REFUSAL_CYCLE",
+		510: "REFUSAL_LOOP",
+		511: "REFUSAL_LONG_CHAIN",
+		512: "REFUSAL_FORMS_FULL",
+		513: "REFUSAL_TWIN",
 		40:  "REFUSAL_COLLISION",
 		41:  "REFUSAL_TOO_MANY_FILES",
 		20:  "REFUSAL_JOIN_SPENT",
@@ -187,6 +195,10 @@ var (
 		"REFUSAL_FORBIDDEN":         31,
 		"REFUSAL_ALIAS":             42,
 		"REFUSAL_CYCLE":             43,
+		"REFUSAL_LOOP":              510,
+		"REFUSAL_LONG_CHAIN":        511,
+		"REFUSAL_FORMS_FULL":        512,
+		"REFUSAL_TWIN":              513,
 		"REFUSAL_COLLISION":         40,
 		"REFUSAL_TOO_MANY_FILES":    41,
 		"REFUSAL_JOIN_SPENT":        20,
@@ -12829,6 +12841,7 @@ type Link struct {
 	Page           *LinkPage               `protobuf:"bytes,632,opt,name=page,proto3" json:"page,omitempty"`                                           // that it shows instead of redirecting
 	ExternalId     string                  `protobuf:"bytes,266,opt,name=external_id,json=externalId,proto3" json:"external_id,omitempty"`             // unique in the domain, except in the trash; empty: none
 	ClickParameter string                  `protobuf:"bytes,430,opt,name=click_parameter,json=clickParameter,proto3" json:"click_parameter,omitempty"` // in which destinations get the click's id; empty: they get none
+	IfMissing      bool                    `protobuf:"varint,510,opt,name=if_missing,json=ifMissing,proto3" json:"if_missing,omitempty"`               // on a site, it applies only if the origin answers 404 or 410
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -13197,6 +13210,13 @@ func (x *Link) GetClickParameter() string {
 		return x.ClickParameter
 	}
 	return ""
+}
+
+func (x *Link) GetIfMissing() bool {
+	if x != nil {
+		return x.IfMissing
+	}
+	return false
 }
 
 // LinkPlace has only the fields of Link that are needed to find the link whose slug was clicked.
@@ -20180,7 +20200,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04node\x18\x14 \x01(\tR\x04node\"3\n" +
 	"\aRowSpan\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\x8f\f\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\xaf\f\n" +
 	"\x04Link\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x12\n" +
@@ -20239,7 +20259,9 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04page\x18\xf8\x04 \x01(\v2\x18.suodi.state.v1.LinkPageR\x04page\x12 \n" +
 	"\vexternal_id\x18\x8a\x02 \x01(\tR\n" +
 	"externalId\x12(\n" +
-	"\x0fclick_parameter\x18\xae\x03 \x01(\tR\x0eclickParameter\"g\n" +
+	"\x0fclick_parameter\x18\xae\x03 \x01(\tR\x0eclickParameter\x12\x1e\n" +
+	"\n" +
+	"if_missing\x18\xfe\x03 \x01(\bR\tifMissing\"g\n" +
 	"\tLinkPlace\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03url\x18\x04 \x01(\tR\x03url\x12\x1d\n" +
@@ -20842,7 +20864,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bConflict\x12\x18\n" +
 	"\x14CONFLICT_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rCONFLICT_SKIP\x10\x01\x12\x13\n" +
-	"\x0fCONFLICT_UPDATE\x10\x02*\x82\b\n" +
+	"\x0fCONFLICT_UPDATE\x10\x02*\xda\b\n" +
 	"\aRefusal\x12\x17\n" +
 	"\x13REFUSAL_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eREFUSAL_EXISTS\x10\x01\x12\x15\n" +
@@ -20863,7 +20885,11 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x0fREFUSAL_REVOKED\x10\x1e\x12\x15\n" +
 	"\x11REFUSAL_FORBIDDEN\x10\x1f\x12\x11\n" +
 	"\rREFUSAL_ALIAS\x10*\x12\x11\n" +
-	"\rREFUSAL_CYCLE\x10+\x12\x15\n" +
+	"\rREFUSAL_CYCLE\x10+\x12\x11\n" +
+	"\fREFUSAL_LOOP\x10\xfe\x03\x12\x17\n" +
+	"\x12REFUSAL_LONG_CHAIN\x10\xff\x03\x12\x17\n" +
+	"\x12REFUSAL_FORMS_FULL\x10\x80\x04\x12\x11\n" +
+	"\fREFUSAL_TWIN\x10\x81\x04\x12\x15\n" +
 	"\x11REFUSAL_COLLISION\x10(\x12\x1a\n" +
 	"\x16REFUSAL_TOO_MANY_FILES\x10)\x12\x16\n" +
 	"\x12REFUSAL_JOIN_SPENT\x10\x14\x12\x18\n" +

@@ -86,7 +86,7 @@ func (s Source) Find(ctx context.Context, request Request) (Page, error) {
 	if pasted != nil {
 		return Page{Links: []*link.Link{pasted}, Total: new(1)}, nil
 	}
-	if query.Dead { // The index does not know which links are dead.
+	if query.Dead || query.Chained { // The index knows neither.
 		return s.scan(ctx, query)
 	}
 	status, err := s.Index.Update(s.Reader)

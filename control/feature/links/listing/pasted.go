@@ -1,7 +1,7 @@
 package listing
 
 import (
-	"net/url"
+	"slices"
 	"strings"
 
 	"suodi/control/protocol/link"
@@ -14,14 +14,10 @@ const aroundURLs = " <>()[]\"'.,;:!?“”‘’«»「」『』《》【】（�
 
 // pastedLink returns the link whose short URL somebody has searched for; nil: the text is something else.
 func (s Source) pastedLink(text string, query state.LinkQuery) (*link.Link, error) {
-	if query.After != 0 || query.Dead {
+	if query.After != 0 || query.Dead || query.Chained {
 		return nil, nil
 	}
-	for _, address := range []string{text, strings.Trim(text, aroundURLs)} {
-		key, ok := shortURLKey(s.View, address)
-		if !ok {
-			continue
-		}
+	for _, key := range slices.Concat(shortURLKeys(s.View, text), shortURLKeys(s.View, strings.Trim(text, aroundURLs))) {
 		l, err := state.GetLink(s.Reader, key)
 		if err != nil {
 			return nil, err
@@ -33,28 +29,25 @@ func (s Source) pastedLink(text string, query state.LinkQuery) (*link.Link, erro
 	return nil, nil
 }
 
-// shortURLKey returns the key of the link whose short URL a text is, with or without a scheme.
-func shortURLKey(view *catalog.View, text string) (key link.Key, ok bool) {
-	text = strings.TrimSpace(text)
-	if _, address, found := strings.Cut(text, "://"); found {
+// shortURLKeys returns the keys of the links whose short URL a text may be, with or without a scheme: first that of an
+// old address, then that of the slug without what follows it.
+func shortURLKeys(view *catalog.View, text string) (keys []link.Key) {
+	text, _, _ = strings.Cut(strings.TrimSpace(text), "#")
+	if scheme, address, found := strings.Cut(text, "://"); found && !strings.Contains(scheme, "/") {
 		text = address
 	}
-	text, _, _ = strings.Cut(text, "#")
-	text, _, _ = strings.Cut(text, "?")
-	host, path, _ := strings.Cut(text, "/")
-	path = strings.TrimRight(path, "/+")
-	if path == "" {
-		return link.Key{}, false
-	}
+	host, target, _ := strings.Cut(text, "/")
 	domain, ok := domainAt(view, host)
 	if !ok {
-		return link.Key{}, false
+		return nil
 	}
-	if decoded, err := url.PathUnescape(path); err == nil {
-		path = decoded
+	path, _, _ := strings.Cut(target, "?")
+	for _, written := range slices.Compact([]string{target, path, strings.TrimRight(path, "/+")}) {
+		if slug, err := link.ParseSlug(written); err == nil {
+			keys = append(keys, link.Key{Domain: domain, Slug: slug})
+		}
 	}
-	slug, err := link.ParseSlug(path)
-	return link.Key{Domain: domain, Slug: slug}, err == nil
+	return keys
 }
 
 // domainAt returns the registered domain whose short URLs have a host, which may include a port.

@@ -21,7 +21,7 @@ const defaultDays = 30
 // Filter selects clicks.
 type Filter struct {
 	Domain  string   `query:"domain" doc:"Only clicks on this domain; default: all domains, or the default domain if slug is given."`
-	Slug    string   `query:"slug" maxLength:"512" doc:"Only clicks on this link."`
+	Slug    string   `query:"slug" maxLength:"2000" doc:"Only clicks on this link."`
 	Tag     string   `query:"tag" maxLength:"64" doc:"Only clicks on links that currently have this tag."`
 	Space   string   `query:"space" maxLength:"63" doc:"Only clicks on links in this space."`
 	Links   []string `query:"link,explode" maxItems:"1000" doc:"Only clicks on these links, such as go.example.com/poster. With \"saved\", they must be links of that campaign."`

@@ -64,7 +64,7 @@ func (p *Properties) parse() (*report.Filter, error) {
 			case Without:
 				filter.Filter[dimension] = append(filter.Filter[dimension], "")
 			default:
-				filter.Filter[dimension] = append(filter.Filter[dimension], clicks.CleanValue(value))
+				filter.Filter[dimension] = append(filter.Filter[dimension], dimension.Clean(value))
 			}
 		}
 	}

@@ -76,7 +76,7 @@ func (m *importRun) destinations(rows []*row) map[link.Key]string {
 func onlyLeads(l *link.Link) bool {
 	return l.State <= link.StateActive && l.NotBefore == nil && l.NotAfter == nil && l.Quota == nil && !l.HasPassword && l.PasswordHash == "" &&
 		len(l.Allow)+len(l.Guard)+len(l.Routes)+len(l.Filters) == 0 && l.Split == nil && l.Live == nil && l.Week == nil && l.Page == nil &&
-		l.UTM == link.UTM{} && l.ClickParameter == ""
+		l.UTM == link.UTM{} && l.ClickParameter == "" && !l.IfMissing && !link.IsPath(l.URL)
 }
 
 // followShortLinks lets rows that lead to another short link lead to that one's destination: of the same chunk,

@@ -39,6 +39,9 @@ func (r *Reader) setSite(l *link.Link) error {
 		if !strings.HasPrefix(relative, "/") || strings.HasPrefix(relative, "//") {
 			continue
 		}
+		if r.options.Site == nil && r.format.hasColumns() { // In our own formats it is a path on the link's domain.
+			continue
+		}
 		if r.options.Site == nil {
 			return link.Refuse(destination.field, relative, "is relative", "specify the site that it belongs to, such as site=https://www.example.com")
 		}

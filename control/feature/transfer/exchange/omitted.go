@@ -88,7 +88,12 @@ func computes(slug string) bool {
 // misfitSlug says why a format cannot represent a link's path.
 func (w *Writer) misfitSlug(l *link.Link) string {
 	holdsPrefix := w.format == NetlifyRules && (strings.HasSuffix(l.URL, "/") || l.Forward.Fixed) || w.format == CloudflareCSV && l.Slug != "*"
+	holdsPaths := w.format == NginxMap || w.format == ApacheMap || w.format == NetlifyRules
 	switch {
+	case l.Slug.IsOldAddress():
+		return "is at an old address, which the format cannot represent"
+	case link.IsPath(l.URL) && !holdsPaths:
+		return "leads to a path, which the format cannot represent"
 	case l.Placeholders && !l.Forward.Fixed:
 		return "has " + link.Placeholder + " in its destination as a placeholder for what follows the slug"
 	case l.Slug.IsPrefix() && !holdsPrefix:

@@ -96,6 +96,12 @@ func (r *Reader) setPlain(row *Row, c column, value string) *link.FieldError {
 			return nil
 		}
 		*field = value
+	case *bool:
+		yes, known := truth(value)
+		if !known {
+			return link.Refuse(c.name, value, "is neither true nor false", "use true or false")
+		}
+		*field = yes
 	case *link.Domain:
 		*field = link.Domain(value)
 	case *[]string:
@@ -204,7 +210,8 @@ func truth(value string) (yes, known bool) {
 func (r *Reader) setSlug(row *Row, name, value string) *link.FieldError {
 	switch r.format {
 	case CSV, NDJSON: // ours are plain
-		if strings.HasPrefix(value, "/") || strings.Contains(value, "://") {
+		path, _, _ := strings.Cut(value, "?") // The query of an old address may contain a URL.
+		if strings.HasPrefix(path, "/") || strings.Contains(path, "://") {
 			return setPath(row, name, value)
 		}
 		if normalName(name) != "slug" && hostAndPath.MatchString(value) { // an address without a scheme

@@ -20,6 +20,8 @@ type ExplainedTarget struct {
 	UTM     string `json:"utm,omitempty" doc:"UTM parameters that are added."`
 	Rest    string `json:"rest,omitempty" doc:"The path after the slug, which is forwarded to the target."`
 	Source  string `json:"source,omitempty" doc:"The placement named in the visit's URL; it is not forwarded."`
+
+	Skipped []string `json:"skipped,omitempty" doc:"Paths of other links on the way, which visitors are led past."`
 }
 
 // Where the number of an explained visit comes from.

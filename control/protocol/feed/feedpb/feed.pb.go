@@ -3969,19 +3969,20 @@ type Domain struct {
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Default       bool                   `protobuf:"varint,2,opt,name=default,proto3" json:"default,omitempty"` // also answers unknown hosts
 	NotFoundUrl   string                 `protobuf:"bytes,3,opt,name=not_found_url,json=notFoundUrl,proto3" json:"not_found_url,omitempty"`
-	BaseUrl       string                 `protobuf:"bytes,4,opt,name=base_url,json=baseUrl,proto3" json:"base_url,omitempty"`           // of its short links
-	TimeZone      string                 `protobuf:"bytes,5,opt,name=time_zone,json=timeZone,proto3" json:"time_zone,omitempty"`        // IANA name; empty: UTC
-	Filters       []*FilterBinding       `protobuf:"bytes,6,rep,name=filters,proto3" json:"filters,omitempty"`                          // run on its visits, after the chain's and before the link's
-	RootUrl       string                 `protobuf:"bytes,10,opt,name=root_url,json=rootUrl,proto3" json:"root_url,omitempty"`          // where visitors of its root are redirected; empty: a page
-	FoldCase      bool                   `protobuf:"varint,11,opt,name=fold_case,json=foldCase,proto3" json:"fold_case,omitempty"`      // its slugs are case-folded: edges fold the path before looking it up
-	Prefixes      bool                   `protobuf:"varint,12,opt,name=prefixes,proto3" json:"prefixes,omitempty"`                      // it has links that answer paths below their slug
-	PageName      string                 `protobuf:"bytes,13,opt,name=page_name,json=pageName,proto3" json:"page_name,omitempty"`       // organization named on its pages; empty: the domain
-	LogoColor     string                 `protobuf:"bytes,14,opt,name=logo_color,json=logoColor,proto3" json:"logo_color,omitempty"`    // #rrggbb; empty: the default
-	FooterText    string                 `protobuf:"bytes,15,opt,name=footer_text,json=footerText,proto3" json:"footer_text,omitempty"` // on every page; empty: none
-	FooterUrl     string                 `protobuf:"bytes,16,opt,name=footer_url,json=footerUrl,proto3" json:"footer_url,omitempty"`    // link of the footer; empty: none
-	RobotsTxt     string                 `protobuf:"bytes,17,opt,name=robots_txt,json=robotsTxt,proto3" json:"robots_txt,omitempty"`    // empty: the default
-	Files         []*DomainFile          `protobuf:"bytes,18,rep,name=files,proto3" json:"files,omitempty"`                             // sorted by path
-	GuestUrl      string                 `protobuf:"bytes,310,opt,name=guest_url,json=guestUrl,proto3" json:"guest_url,omitempty"`      // address of the console where visitors report links; empty: they cannot
+	BaseUrl       string                 `protobuf:"bytes,4,opt,name=base_url,json=baseUrl,proto3" json:"base_url,omitempty"`                  // of its short links
+	TimeZone      string                 `protobuf:"bytes,5,opt,name=time_zone,json=timeZone,proto3" json:"time_zone,omitempty"`               // IANA name; empty: UTC
+	Filters       []*FilterBinding       `protobuf:"bytes,6,rep,name=filters,proto3" json:"filters,omitempty"`                                 // run on its visits, after the chain's and before the link's
+	RootUrl       string                 `protobuf:"bytes,10,opt,name=root_url,json=rootUrl,proto3" json:"root_url,omitempty"`                 // where visitors of its root are redirected; empty: a page
+	FoldCase      bool                   `protobuf:"varint,11,opt,name=fold_case,json=foldCase,proto3" json:"fold_case,omitempty"`             // its slugs are case-folded: edges fold the path before looking it up
+	Prefixes      bool                   `protobuf:"varint,12,opt,name=prefixes,proto3" json:"prefixes,omitempty"`                             // it has links that answer paths below their slug
+	AddressForms  []string               `protobuf:"bytes,510,rep,name=address_forms,json=addressForms,proto3" json:"address_forms,omitempty"` // of its old addresses, sorted: see link.Form
+	PageName      string                 `protobuf:"bytes,13,opt,name=page_name,json=pageName,proto3" json:"page_name,omitempty"`              // organization named on its pages; empty: the domain
+	LogoColor     string                 `protobuf:"bytes,14,opt,name=logo_color,json=logoColor,proto3" json:"logo_color,omitempty"`           // #rrggbb; empty: the default
+	FooterText    string                 `protobuf:"bytes,15,opt,name=footer_text,json=footerText,proto3" json:"footer_text,omitempty"`        // on every page; empty: none
+	FooterUrl     string                 `protobuf:"bytes,16,opt,name=footer_url,json=footerUrl,proto3" json:"footer_url,omitempty"`           // link of the footer; empty: none
+	RobotsTxt     string                 `protobuf:"bytes,17,opt,name=robots_txt,json=robotsTxt,proto3" json:"robots_txt,omitempty"`           // empty: the default
+	Files         []*DomainFile          `protobuf:"bytes,18,rep,name=files,proto3" json:"files,omitempty"`                                    // sorted by path
+	GuestUrl      string                 `protobuf:"bytes,310,opt,name=guest_url,json=guestUrl,proto3" json:"guest_url,omitempty"`             // address of the console where visitors report links; empty: they cannot
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4077,6 +4078,13 @@ func (x *Domain) GetPrefixes() bool {
 		return x.Prefixes
 	}
 	return false
+}
+
+func (x *Domain) GetAddressForms() []string {
+	if x != nil {
+		return x.AddressForms
+	}
+	return nil
 }
 
 func (x *Domain) GetPageName() string {
@@ -5144,7 +5152,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05sales\x18\xae\x03 \x01(\rR\x05sales\"Q\n" +
 	"\x04Nack\x123\n" +
 	"\brevision\x18\x01 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\x12\x14\n" +
-	"\x05error\x18\x02 \x01(\tR\x05error\"\x88\x04\n" +
+	"\x05error\x18\x02 \x01(\tR\x05error\"\xae\x04\n" +
 	"\x06Domain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\adefault\x18\x02 \x01(\bR\adefault\x12\"\n" +
@@ -5155,7 +5163,8 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\broot_url\x18\n" +
 	" \x01(\tR\arootUrl\x12\x1b\n" +
 	"\tfold_case\x18\v \x01(\bR\bfoldCase\x12\x1a\n" +
-	"\bprefixes\x18\f \x01(\bR\bprefixes\x12\x1b\n" +
+	"\bprefixes\x18\f \x01(\bR\bprefixes\x12$\n" +
+	"\raddress_forms\x18\xfe\x03 \x03(\tR\faddressForms\x12\x1b\n" +
 	"\tpage_name\x18\r \x01(\tR\bpageName\x12\x1d\n" +
 	"\n" +
 	"logo_color\x18\x0e \x01(\tR\tlogoColor\x12\x1f\n" +

@@ -36,6 +36,7 @@ export const fieldNames = {
 		external_id: "ID in another system",
 		click_parameter: "Order tracking",
 		page: "Page of links",
+		if_missing: "Only if the page is missing",
 	},
 	zh: {
 		domain: "域名",
@@ -71,6 +72,7 @@ export const fieldNames = {
 		external_id: "外部编号",
 		click_parameter: "统计订单",
 		page: "链接页",
+		if_missing: "仅在页面不存在时跳转",
 	},
 };
 
