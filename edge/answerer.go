@@ -9,6 +9,7 @@ import (
 	"suodi/edge/click"
 	"suodi/edge/clicks"
 	"suodi/edge/sales"
+	"suodi/edge/site"
 )
 
 // newAnswerer connects package answer with the edge's parts.
@@ -41,6 +42,19 @@ func (s *Server) newAnswerer() *answer.Answerer {
 		config.TLSPort = s.tlsPort
 	}
 	return answer.New(config)
+}
+
+// newOrigins returns what passes requests to the origins of sites.
+func (s *Server) newOrigins() *site.Proxy {
+	return site.New(site.Config{
+		Private: s.config.PrivateOrigins,
+		Cluster: func() string {
+			cluster, _ := s.table.Held()
+			return cluster
+		},
+		MaxOpen: maxConnections() / 2, // each needs a descriptor beside its visitor's
+		Logger:  s.loggerOf("site"),
+	})
 }
 
 // tlsPort returns the port for visitors over TLS; it is empty while the edge does not listen there.

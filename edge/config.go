@@ -65,6 +65,9 @@ type Config struct {
 	Proxies       []netip.Prefix
 	ProxyProtocol bool
 
+	// PrivateOrigins are the networks beside the public internet in which domains' origins may be.
+	PrivateOrigins []netip.Prefix
+
 	// Limits; 0 is none. An address is an IPv4 address or the first 64 bits of an
 	// IPv6 address.
 	RatePerAddress        float64 // visits per second; bursts of twice as many

@@ -66,6 +66,9 @@ type tlsConn interface {
 	ConnectionState() tls.ConnectionState
 }
 
+// NetConn returns the connection that is marked.
+func (c *consoleConn) NetConn() net.Conn { return c.tlsConn }
+
 // SetIdle is ring.Handed's.
 func (c *consoleConn) SetIdle(idle bool) {
 	if secured, ok := c.tlsConn.(*securedConn); ok {

@@ -67,6 +67,10 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 
 	s.answerer.Answer(request, &x.response)
 
+	if x.response.Passage.Site != nil { // it came in one piece with a request for another domain: see sortedConn
+		s.answerer.ShowNotPassed(request, &x.response, fasthttp.StatusMisdirectedRequest)
+		ctx.SetConnectionClose()
+	}
 	writeResponse(&ctx.Response, &x.response)
 	if s.leaving.Load() {
 		ctx.SetConnectionClose()

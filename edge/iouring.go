@@ -101,9 +101,9 @@ func (s *Server) service() *ring.Service {
 	}
 }
 
-// noteIdle returns connections to their loops between requests.
+// noteIdle tells connections when they are between requests: they return to their loops then, or are sorted.
 func noteIdle(conn net.Conn, state fasthttp.ConnState) {
-	if handed, ok := conn.(interface{ SetIdle(idle bool) }); ok {
+	if handed, ok := conn.(interface{ SetIdle(idle bool) }); ok && state != fasthttp.StateNew {
 		handed.SetIdle(state == fasthttp.StateIdle)
 	}
 }

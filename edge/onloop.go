@@ -153,6 +153,8 @@ func (o *onLoop) appendEncoded(out []byte, closing bool) []byte {
 // setDefaults sets what the HTTP server sets in every response.
 func setDefaults(header *fasthttp.ResponseHeader, bodyLength int) {
 	header.SetNoDefaultContentType(true)
-	header.SetServer(serverName)
+	if len(header.Server()) == 0 { // a domain may have its own
+		header.SetServer(serverName)
+	}
 	header.SetContentLength(bodyLength)
 }

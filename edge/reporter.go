@@ -86,6 +86,9 @@ func (r *reporter) worstTrouble() string {
 	if s.clicks != nil && s.clicks.Stats().DiskFull {
 		return "cannot write clicks to disk: if the process ends, unsent ones are lost"
 	}
+	if trouble := s.origins.Trouble(); trouble != "" {
+		return trouble
+	}
 	if proxy, seen := s.answerer.HidingProxy(); seen {
 		return "the proxy " + proxy.String() + " hides visitors' addresses: add its network to the edge's proxies setting"
 	}

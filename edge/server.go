@@ -24,6 +24,7 @@ import (
 	"suodi/edge/limit"
 	"suodi/edge/replica"
 	"suodi/edge/sales"
+	"suodi/edge/site"
 	"suodi/edge/table"
 	"suodi/wasm"
 	"suodi/wasm/visit"
@@ -64,6 +65,8 @@ type Server struct {
 
 	// What the edge serves.
 	http        *fasthttp.Server
+	sites       *siteDoor
+	origins     *site.Proxy
 	connections *limit.Connections
 	listen      listeners
 	ring        ringServing
@@ -82,7 +85,7 @@ type Server struct {
 	owned    sync.WaitGroup
 	cancel   context.CancelFunc // ends the owned goroutines
 	failed   chan error
-	close    sync.Once
+	released sync.Once
 	closeErr error
 }
 
@@ -138,7 +141,33 @@ func (s *Server) Drain() {
 // Close stops accepting visits, lets those in flight finish and releases all
 // resources. It is idempotent.
 func (s *Server) Close() error {
-	s.close.Do(func() {
+	s.release()
+	if s.sites != nil {
+		s.sites.close()
+		s.origins.Close()
+	}
+	return s.closeErr
+}
+
+// maxRetirement is how long an edge that has been replaced goes on with downloads and WebSockets.
+const maxRetirement = time.Hour
+
+// Retire is Close for an edge that has handed over. What is on its way between visitors and origins, such as downloads
+// and WebSockets, goes on until it ends, ctx ends or an hour has passed. Everything else is released before.
+func (s *Server) Retire(ctx context.Context) error {
+	s.release()
+	if open := s.sites.open.Load(); open > 0 {
+		s.config.Logger.Info("waiting for transfers from origins to end", "connections", open, "at_most", maxRetirement)
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxRetirement)
+	defer cancel()
+	s.sites.awaitClosed(ctx)
+	return s.Close()
+}
+
+// release ends everything but the transfers between visitors and origins.
+func (s *Server) release() {
+	s.released.Do(func() {
 		var errs []error
 		if s.console != nil {
 			s.console.leave()
@@ -155,6 +184,9 @@ func (s *Server) Close() error {
 		s.stopping.Store(true)
 		if s.http != nil {
 			errs = append(errs, s.http.ShutdownWithContext(ctx), s.admin.Shutdown(ctx))
+		}
+		if s.sites != nil { // only now: fasthttp hands it connections
+			s.sites.stop(ctx)
 		}
 		// A shutdown before Serve has its listener would leave it open.
 		errs = append(errs, s.listen.close(), s.ring.close(), s.probe.Close())
@@ -179,5 +211,4 @@ func (s *Server) Close() error {
 		}
 		s.closeErr = errors.Join(errs...)
 	})
-	return s.closeErr
 }

@@ -117,12 +117,14 @@ func (s *Server) prepare() error {
 		return err
 	}
 	s.answerer = s.newAnswerer()
+	s.origins = s.newOrigins()
+	s.sites = s.newSiteDoor()
 	s.reporter = &reporter{Replica: s.replica, server: s, bootID: rand.Uint64()}
 	s.relay = s.newRelay()
 
 	s.metrics = newMetrics(s)
 	s.registry = prometheus.NewRegistry()
-	s.registry.MustRegister(s.metrics, newDiskMetrics(s.config.Dir))
+	s.registry.MustRegister(s.metrics, s.origins, newDiskMetrics(s.config.Dir))
 	s.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return nil
 }
@@ -158,7 +160,12 @@ func (s *Server) openServices() (err error) {
 		return err
 	}
 	if s.config.TLS != "" {
-		s.certs, err = cert.Open(cert.Config{Pairs: s.config.Certificates, Now: s.clock.Now, Logger: s.loggerOf("cert")})
+		s.certs, err = cert.Open(cert.Config{
+			Pairs:       s.config.Certificates,
+			Now:         s.clock.Now,
+			OffersHTTP2: s.offersHTTP2,
+			Logger:      s.loggerOf("cert"),
+		})
 		if err != nil {
 			return err
 		}
@@ -205,8 +212,10 @@ func (s *Server) run(takesOver bool) {
 	}
 	s.http = s.newHTTP()
 	s.http.NextProto(cert.ProtocolChallenge, func(conn net.Conn) error { return conn.Close() }) // the handshake was the answer
+	s.http.NextProto(cert.ProtocolHTTP2, func(conn net.Conn) error { return sorted(conn).handOverHTTP2() })
+	s.sites.start()
 	if s.console != nil {
-		s.http.NextProto(protocolConsole, s.console.pass)
+		s.http.NextProto(protocolConsole, func(conn net.Conn) error { return s.console.pass(sorted(conn).Conn) })
 		s.owned.Go(s.console.run)
 	}
 	s.admin = &http.Server{
@@ -223,7 +232,7 @@ func (s *Server) run(takesOver bool) {
 	}
 	for _, l := range s.visitListeners() {
 		s.owned.Go(func() {
-			if err := s.http.Serve(l); err != nil && !s.draining.Load() {
+			if err := s.http.Serve(sortingListener{l, s.sites}); err != nil && !s.draining.Load() {
 				s.failed <- fmt.Errorf("edge: %w", err)
 			}
 		})

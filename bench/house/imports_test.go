@@ -30,7 +30,8 @@ var houseLists = []allowed{
 		[]string{
 			"suodi/control/protocol/...",
 			"suodi/control/lib/buildinfo", "suodi/control/lib/configfile", "suodi/control/lib/country",
-			"suodi/control/lib/durable", "suodi/control/lib/failpoint", "suodi/control/lib/logging",
+			"suodi/control/lib/dial", "suodi/control/lib/durable", "suodi/control/lib/failpoint",
+			"suodi/control/lib/logging",
 			"suodi/control/lib/probe", "suodi/control/lib/qr/matrix", "suodi/control/lib/repeat",
 			"suodi/control/lib/supervisor",
 			"suodi/wasm", "suodi/wasm/abi", "suodi/wasm/meter", "suodi/wasm/visit/...", "suodi/wasm/filters",

@@ -1007,12 +1007,28 @@ type Domain struct {
 	// value is the address of this console, such as https://links.example.com. If left out,
 	// people must sign in.
 	GuestURL string `json:"guest_url,omitempty"`
+	// Headers for all answers of the domain, by name, such as Strict-Transport-Security.
+	// Those that frame a message, such as Content-Length, are rejected.
+	Headers map[string]string `json:"headers,omitempty"`
 	// Colour of the logo on the domain's pages, such as #1f6feb.
 	LogoColor string `json:"logo_color,omitempty"`
 	// Host, in lower case, without a port.
 	Name string `json:"name"`
 	// Where visitors to unknown slugs are redirected; default: they get a not-found page.
 	NotFoundURL string `json:"not_found_url,omitempty"`
+	// The site's own server, such as http://10.0.0.5:8080. It gets every request that no
+	// link or rule answers. Edges reach private addresses only in the networks of their
+	// setting private-origins. Removing it also removes the settings that need it.
+	Origin string `json:"origin,omitempty"`
+	// Certificates in PEM, one of which must have signed the origin's; default: the
+	// authorities that the edge's system trusts.
+	OriginCa string `json:"origin_ca,omitempty"`
+	// Name that the origin's certificate must have, and that edges ask it for; default: the
+	// host of origin.
+	OriginName string `json:"origin_name,omitempty"`
+	// How long the origin may be silent before visitors get a 504, from 1 to 3600; default:
+	// 60.
+	OriginTimeoutSeconds int `json:"origin_timeout_seconds,omitempty"`
 	// Name shown on the domain's pages, such as your company's.
 	PageName string `json:"page_name,omitempty"`
 	// Slugs that new links cannot have, such as admin. Paths below them are reserved too,
@@ -1024,6 +1040,10 @@ type Domain struct {
 	RobotsTxt string `json:"robots_txt,omitempty"`
 	// Where visitors to the bare domain are redirected; default: they get a page.
 	RootURL string `json:"root_url,omitempty"`
+	// Whether links on a domain with an origin are also found with a slash or stray
+	// characters after them, and previewed with +, as on other domains. By default such
+	// paths go to the origin.
+	ShortLinkHabits bool `json:"short_link_habits,omitempty"`
 	// Length of generated slugs, at least 4; default: 7. When slugs of this length run out,
 	// longer ones are generated.
 	SlugLength int `json:"slug_length,omitempty"`
@@ -1070,10 +1090,26 @@ type DomainFields struct {
 	// value is the address of this console, such as https://links.example.com. If left out,
 	// people must sign in.
 	GuestURL *string `json:"guest_url,omitempty"`
+	// Headers for all answers of the domain, by name, such as Strict-Transport-Security.
+	// Those that frame a message, such as Content-Length, are rejected.
+	Headers map[string]string `json:"headers,omitempty"`
 	// Colour of the logo on the domain's pages, such as #1f6feb.
 	LogoColor *string `json:"logo_color,omitempty"`
 	// Where visitors to unknown slugs are redirected; default: they get a not-found page.
 	NotFoundURL *string `json:"not_found_url,omitempty"`
+	// The site's own server, such as http://10.0.0.5:8080. It gets every request that no
+	// link or rule answers. Edges reach private addresses only in the networks of their
+	// setting private-origins. Removing it also removes the settings that need it.
+	Origin *string `json:"origin,omitempty"`
+	// Certificates in PEM, one of which must have signed the origin's; default: the
+	// authorities that the edge's system trusts.
+	OriginCa *string `json:"origin_ca,omitempty"`
+	// Name that the origin's certificate must have, and that edges ask it for; default: the
+	// host of origin.
+	OriginName *string `json:"origin_name,omitempty"`
+	// How long the origin may be silent before visitors get a 504, from 1 to 3600; default:
+	// 60.
+	OriginTimeoutSeconds *int `json:"origin_timeout_seconds,omitempty"`
 	// Name shown on the domain's pages, such as your company's.
 	PageName *string `json:"page_name,omitempty"`
 	// Slugs that new links cannot have, such as admin. Paths below them are reserved too,
@@ -1083,6 +1119,10 @@ type DomainFields struct {
 	RobotsTxt *string `json:"robots_txt,omitempty"`
 	// Where visitors to the bare domain are redirected; default: they get a page.
 	RootURL *string `json:"root_url,omitempty"`
+	// Whether links on a domain with an origin are also found with a slash or stray
+	// characters after them, and previewed with +, as on other domains. By default such
+	// paths go to the origin.
+	ShortLinkHabits *bool `json:"short_link_habits,omitempty"`
 	// Length of generated slugs, at least 4; default: 7. When slugs of this length run out,
 	// longer ones are generated.
 	SlugLength *int `json:"slug_length,omitempty"`
@@ -1131,10 +1171,26 @@ type DomainPatch struct {
 	// value is the address of this console, such as https://links.example.com. If left out,
 	// people must sign in.
 	GuestURL Patch[string] `json:"guest_url,omitzero"`
+	// Headers for all answers of the domain, by name, such as Strict-Transport-Security.
+	// Those that frame a message, such as Content-Length, are rejected.
+	Headers Patch[map[string]string] `json:"headers,omitzero"`
 	// Colour of the logo on the domain's pages, such as #1f6feb.
 	LogoColor Patch[string] `json:"logo_color,omitzero"`
 	// Where visitors to unknown slugs are redirected; default: they get a not-found page.
 	NotFoundURL Patch[string] `json:"not_found_url,omitzero"`
+	// The site's own server, such as http://10.0.0.5:8080. It gets every request that no
+	// link or rule answers. Edges reach private addresses only in the networks of their
+	// setting private-origins. Removing it also removes the settings that need it.
+	Origin Patch[string] `json:"origin,omitzero"`
+	// Certificates in PEM, one of which must have signed the origin's; default: the
+	// authorities that the edge's system trusts.
+	OriginCa Patch[string] `json:"origin_ca,omitzero"`
+	// Name that the origin's certificate must have, and that edges ask it for; default: the
+	// host of origin.
+	OriginName Patch[string] `json:"origin_name,omitzero"`
+	// How long the origin may be silent before visitors get a 504, from 1 to 3600; default:
+	// 60.
+	OriginTimeoutSeconds Patch[int] `json:"origin_timeout_seconds,omitzero"`
 	// Name shown on the domain's pages, such as your company's.
 	PageName Patch[string] `json:"page_name,omitzero"`
 	// Slugs that new links cannot have, such as admin. Paths below them are reserved too,
@@ -1144,6 +1200,10 @@ type DomainPatch struct {
 	RobotsTxt Patch[string] `json:"robots_txt,omitzero"`
 	// Where visitors to the bare domain are redirected; default: they get a page.
 	RootURL Patch[string] `json:"root_url,omitzero"`
+	// Whether links on a domain with an origin are also found with a slash or stray
+	// characters after them, and previewed with +, as on other domains. By default such
+	// paths go to the origin.
+	ShortLinkHabits Patch[bool] `json:"short_link_habits,omitzero"`
 	// Length of generated slugs, at least 4; default: 7. When slugs of this length run out,
 	// longer ones are generated.
 	SlugLength Patch[int] `json:"slug_length,omitzero"`

@@ -89,8 +89,9 @@ const (
 	haltedVersion      = 8 // the first rollback after a halted canary leaves the version in force
 	answersVersion     = 8 // filters have answers, see all paths and read full versions; lists may hold parts of texts
 
-	PathsVersion = 8 // links have old addresses and lead to paths; loops among them are refused
-	twinVersion  = 8 // a new slug must differ from others in more than variation selectors
+	PathsVersion  = 8 // links have old addresses and lead to paths; loops among them are refused
+	twinVersion   = 8 // a new slug must differ from others in more than variation selectors
+	originVersion = 8 // domains have origins and headers
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -261,6 +262,8 @@ func importVersion(op *statepb.Operation) uint32 {
 
 func domainVersion(op *statepb.Operation) uint32 {
 	switch d := op.GetPutDomain().GetDomain(); {
+	case d.GetOrigin() != nil || len(d.GetHeaders()) > 0:
+		return originVersion
 	case d.GetGuestUrl() != "":
 		return PeopleVersion
 	case len(d.GetAppSchemes()) > 0:

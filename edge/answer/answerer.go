@@ -59,6 +59,9 @@ func (a *Answerer) Answer(request *Request, response *Response) {
 			past.password = next.password
 		case next.lease != nil:
 			past.waits.await(next.lease)
+		case next.body:
+			request.Body, request.ReadBody = request.ReadBody(), nil
+			request.isRepeated = true
 		default:
 			return
 		}
@@ -86,7 +89,8 @@ func (a *Answerer) answerOnce(request *Request, response *Response, past *histor
 }
 
 // AnswerAtOnce is Answer for a door that serves many connections on one goroutine. It declines a visit that may wait,
-// store something or take long; nothing has happened then, and the door must pass it to Answer on another goroutine.
+// store something, take long or go to an origin; nothing has happened then, and the door must pass it to Answer on
+// another goroutine.
 //
 // The time that one visit can take is bounded by the fuel of a filter that has been brief so far, once for each in the
 // chain: wasm/DESIGN.md says how long that lasts. A part of the link table that
@@ -118,7 +122,10 @@ func (a *Answerer) AnswerAtOnce(request *Request, response *Response) (answered 
 // may wait or take long.
 func (v *visit) mayTakeLong() bool {
 	if v.readKey() == stop || v.lookUp() == stop {
-		return v.answerer.rates.any() // the rate limits come before these answers
+		return v.outcome == outcomePassed || v.answerer.rates.any() // the rate limits come before these answers
+	}
+	if v.vacancy != vacancyNone && v.domain.site != nil { // filters would count it before it turns out to be passed
+		return true
 	}
 	if !v.chain.IsBrief() || len(v.domain.filters) > 0 || v.record.HasFilters() {
 		return true

@@ -126,7 +126,7 @@ func (v *visit) checkRate() flow {
 	if !limits.any() {
 		return proceed
 	}
-	countedBefore := v.checkedPassword != nil || v.waits.times > 0
+	countedBefore := v.checkedPassword != nil || v.waits.times > 0 || v.request.isRepeated
 	if countedBefore || v.assumed() != nil { // the control plane's questions are not visits
 		return proceed
 	}

@@ -1,7 +1,7 @@
 // Package answer answers visits: it turns a Request for a short link into a Response. It must know no socket, disk,
 // gRPC or HTTP server, so that it gives the same answers behind every door, and builds for WebAssembly. A door reads
-// requests and sends responses; package edge has two, the HTTP server and the loops of io_uring. What lies outside,
-// such as links, leases, clicks, sales and countries, is reached through the interfaces in config.go.
+// requests and sends responses; package edge has three: fasthttp, the loops of io_uring, and net/http for sites. What
+// lies outside, such as links, leases, clicks, sales and countries, is reached through the interfaces in config.go.
 //
 // # Where a visit's status is chosen
 //
@@ -21,6 +21,7 @@
 //   - answerer.go has the ways in, message.go the request and the response, and visit.go the state of a visit.
 //   - settings.go and routing.go have what visits read beside the links; package replica fills it from the feed.
 //   - Only forward.go and placeholder.go compose targets: scheme and host are the link's, whatever the visitor sent.
+//   - origin.go has what differs on a site, a domain with an origin: what nothing else answers is passed there.
 //   - click.go decides which visits count as clicks, and counts.go counts all of them for metrics.
 //
 // # Slots

@@ -49,6 +49,9 @@ func filesOf(message *feedpb.Domain) fileSet {
 	if files.byPath[pathApple] != nil && files.byPath[pathAppleRoot] == nil {
 		files.put(pathAppleRoot, files.byPath[pathApple])
 	}
+	if message.GetOrigin() != nil && message.GetRobotsTxt() == "" { // a site has its own
+		return files
+	}
 	robots := cmp.Or(message.GetRobotsTxt(), defaultRobots)
 	files.put("/robots.txt", &file{contentType: typeText, body: []byte(robots)})
 	return files

@@ -76,9 +76,8 @@ func (v *visit) refusalPage() (kind page.Kind, isChosen bool) {
 func (v *visit) addFilterHeaders() {
 	response := v.response
 	response.IsBareRedirect = false
-	// A shared cache must not hand out what a password has opened, what is counted or only for some, nor a cookie.
-	isPrivate := v.record.HasGates() || v.record.HasSets() || response.Field(fieldSetCookie) != nil
-	isPage := response.Status/100 != 3
+	isPrivate := v.isPrivate()
+	isPage := response.Status/100 != 3 && v.outcome != outcomePassed
 	for _, answer := range slices.Backward(v.answers) {
 		for _, field := range answer.Fields {
 			isOurs := isPrivate && slices.Contains(cachingFields, field.Name) ||
@@ -88,6 +87,12 @@ func (v *visit) addFilterHeaders() {
 			}
 		}
 	}
+}
+
+// isPrivate reports whether a shared cache must not hand out the response to a visit that has a record: it is what a
+// password has opened, what is counted or only for some, or it has a cookie.
+func (v *visit) isPrivate() bool {
+	return v.record.HasGates() || v.record.HasSets() || v.response.Field(fieldSetCookie) != nil
 }
 
 var (

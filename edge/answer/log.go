@@ -48,6 +48,10 @@ func (v *visit) log() {
 	if v.routing != nil {
 		line.Platform = v.routing.PlatformID(v.slot.Visit.Platform)
 	}
+	if v.outcome == outcomePassed { // its status is not known yet
+		v.response.Passage.line = &line
+		return
+	}
 	v.config.AccessLog.Record(&line)
 }
 

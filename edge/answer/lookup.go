@@ -28,7 +28,7 @@ func (v *visit) lookUp() flow {
 			return v.showBadRequest(statusBadRequest)
 		}
 	}
-	if !found {
+	if !found && !v.domain.isLiteral {
 		record, found = v.lookUpBare()
 	}
 	switch {
@@ -50,8 +50,8 @@ func (v *visit) takeRecord(record link.Record) flow {
 		v.key = v.buffers.addressKey
 	}
 	v.slowPath = v.preview || !record.IsPlain()
-	if v.post && record.PasswordHash() == nil && !keepsMethod(record.Status()) {
-		return v.refuseMethod()
+	if v.post {
+		return v.checkMethod()
 	}
 	return proceed
 }

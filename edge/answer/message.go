@@ -21,6 +21,9 @@ type Request struct {
 	Headers []Header
 	// Body is read only if it is a URL-encoded form that is posted.
 	Body []byte
+	// ReadBody, if it is not nil, reads the Body when a visit needs it. It may wait. A door that streams bodies to
+	// origins sets it in place of Body.
+	ReadBody func() []byte
 	// Unsupported says that the door does not speak the request's protocol, which is answered with 400.
 	Unsupported bool
 
@@ -29,6 +32,9 @@ type Request struct {
 	Received time.Time  // when the request was read, as time.Now returned it
 	// Affinity selects the slot that is tried first. Requests of one connection or thread should have the same.
 	Affinity uint64
+
+	isRepeated bool // the rate limits have counted it
+	isMissing  bool // the origin has answered it with 404 or 410
 }
 
 // Header is a header of a request.
@@ -65,6 +71,8 @@ type Response struct {
 	Body   []byte
 	// IsBareRedirect lets a door send the response as it is: it has no body, and its values are known to be valid.
 	IsBareRedirect bool
+	// Passage says whether the request goes to an origin, whose answer then gets the Fields.
+	Passage Passage
 }
 
 // Field is a header of a response. Its name is in canonical form.
@@ -98,6 +106,9 @@ func (r *Response) reset() {
 	r.Fields = r.Fields[:0]
 	r.Body = r.Body[:0]
 	r.IsBareRedirect = false
+	if r.Passage.Site != nil {
+		r.Passage = Passage{}
+	}
 }
 
 // add adds a header with a copy of the value.

@@ -50,6 +50,8 @@ func (v *visit) findVacancy(found vacancy) flow {
 // answerVacancy answers as a domain does where it has no link.
 func (v *visit) answerVacancy(found vacancy) flow {
 	switch {
+	case v.domain.site != nil && (found != vacancyRoot || v.post || len(v.domain.rootURL) == 0):
+		return v.passToOrigin()
 	case found == vacancySlug:
 		return v.showNotFound(outcomeNotFound)
 	case found == vacancyLong:

@@ -35,6 +35,7 @@ const (
 	outcomeLiveCode  // the page of a live code
 	outcomeGroupCode // a group's code on that page, or a later step of it
 	outcomeLinkPage  // a page of links
+	outcomePassed    // to the origin of a site
 	outcomeCount
 )
 
@@ -69,6 +70,7 @@ var outcomeNames = [outcomeCount]string{
 	outcomeLiveCode:   "live_code",
 	outcomeGroupCode:  "group_code",
 	outcomeLinkPage:   "link_page",
+	outcomePassed:     "passed",
 }
 
 func (o outcome) String() string { return outcomeNames[o] }

@@ -8,9 +8,10 @@ import (
 )
 
 const (
-	methodGet  = "GET"
-	methodHead = "HEAD"
-	methodPost = "POST"
+	methodGet     = "GET"
+	methodHead    = "HEAD"
+	methodPost    = "POST"
+	methodConnect = "CONNECT"
 )
 
 // maxHost is the longest Host header in bytes: a domain name and a port.
@@ -24,7 +25,10 @@ func (v *visit) readKey() flow {
 	case methodPost:
 		v.post = true
 	default:
-		return v.refuseMethod()
+		if string(request.Method) == methodConnect || !v.routing.IsSite(request.Host) {
+			return v.refuseMethod()
+		}
+		v.post = true
 	}
 	if request.Unsupported {
 		return v.showBadRequest(statusBadRequest)
@@ -126,16 +130,24 @@ func (v *visit) readSlug(path []byte) flow {
 	if !isOrdinaryPath(path) {
 		return v.findVacancy(vacancyDotPath)
 	}
-	encoded := withoutBreaks(path)[1:]
+	encoded := path[1:]
+	if !v.domain.isLiteral {
+		encoded = withoutBreaks(path)[1:]
+	}
 	slug, valid := decodeSlug(v.buffers.decodedPath[:0], encoded)
 	if valid && slug == nil && v.domain.hasPrefixes { // it is longer than any slug, but may be a path below one
 		slug, valid = decodeSlug(make([]byte, 0, MaxTarget), encoded)
 	}
-	if !valid {
+	if !valid && v.domain.site == nil { // a site's paths may be in any encoding
 		return v.showBadRequest(statusBadRequest)
 	}
 	if slug == nil {
 		return v.findVacancy(vacancyLong)
+	}
+	if v.domain.isLiteral && string(v.query) != cardQuery {
+		v.slug = slug
+		_, v.slashed = cutLast(slug, '/')
+		return proceed
 	}
 	slug, v.preview = cutLast(slug, '+')
 	v.slug, v.slashed = cutLast(slug, '/') // some apps write links with one

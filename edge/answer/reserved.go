@@ -36,7 +36,7 @@ func (v *visit) answerReserved(path []byte) flow {
 	if found := v.domain.files.at(path); found != nil {
 		return v.sendFile(found, "public, max-age=300")
 	}
-	if string(path) == pathFavicon {
+	if string(path) == pathFavicon && v.domain.site == nil {
 		return v.send(statusNotFound, cacheNever, outcomeReserved)
 	}
 	if isOrdinaryPath(path) {

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -18,6 +19,7 @@ const platformCount = 256
 type Routing struct {
 	domains       map[string]*domain
 	defaultDomain *domain // also answers unknown hosts
+	hasSites      bool    // some domain has an origin
 
 	platforms       [platformCount]platform // by number
 	apps            abi.Set                 // that pages can name, with generic entries for unknown ones
@@ -38,6 +40,9 @@ type domain struct {
 	hasPrefixes bool           // some of its links answer paths below their slugs
 	forms       *link.Forms    // of its old addresses; nil: it has none
 	httpsUntil  int64          // as in Domain
+	site        *Site          // nil: it has no origin
+	isLiteral   bool           // it is a site on which a path means what it says, without the habits of short links
+	headers     []domainHeader // added to all answers
 
 	location *time.Location
 	zoneName []byte
@@ -75,6 +80,7 @@ func NewRouting(domains []Domain, catalog *classify.Catalog) (routing *Routing, 
 			err = fmt.Errorf("domain %q: %w", given.Name, unusable)
 		}
 		routing.domains[given.Name] = d
+		routing.hasSites = routing.hasSites || d.site != nil
 		if given.Message.GetDefault() {
 			routing.defaultDomain = d
 		}
@@ -118,6 +124,13 @@ func newDomain(given Domain) (d *domain, err error) {
 		forms:       link.NewForms(message.GetAddressForms()),
 		httpsUntil:  given.HTTPSUntil,
 	}
+	if origin := message.GetOrigin(); origin != nil {
+		d.site = &Site{Domain: given.Name, Origin: origin}
+		d.isLiteral = !origin.GetShortLinkHabits()
+	}
+	headers, headerErr := headersOf(message)
+	d.headers = headers
+	err = cmp.Or(headerErr, err)
 	location, zoneErr := time.LoadLocation(message.GetTimeZone())
 	if zoneErr != nil {
 		err = fmt.Errorf("time zone: %w", zoneErr)

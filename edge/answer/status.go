@@ -15,6 +15,7 @@ import (
 //	400  a malformed host or path; 414: a target too long   showBadRequest
 //	503  no data yet, a damaged record, or too much to do   showUnavailable
 //	301  HTTP for a domain with a certificate; 308 for POST redirectToHTTPS
+//	     no link or rule on a site: the origin's status     passToOrigin
 //	404  an unknown slug, or the bare domain                showNotFound, showPage
 //	302  the same, or an ended link, if there is a fallback redirectToFallback
 //	404  paused; 451: banned; 410: expired or used up       show

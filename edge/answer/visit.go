@@ -39,19 +39,20 @@ type visitState struct {
 	domain  *domain
 	slug    []byte // decoded
 	query   []byte // as it was sent
-	post    bool
-	preview bool // the visitor asks where the link leads, without a redirect
-	slashed bool // the path ends in a slash
+	post    bool   // the method is POST or, on a site, any other than GET and HEAD
+	preview bool   // the visitor asks where the link leads, without a redirect
+	slashed bool   // the path ends in a slash
 
 	isHop        bool // it is not the visitor's, but the next on a chain of links: see chain.go
 	atOldAddress bool // key and record are known
 
 	// The link.
-	key      []byte
-	record   link.Record
-	subpath  []byte  // the path below the link's slug, as it was sent; nil if the slug is the whole path
-	slowPath bool    // the visit takes the slow steps, too
-	vacancy  vacancy // what it has found instead, if filters are to see it; the record is then a blank one
+	key       []byte
+	record    link.Record
+	subpath   []byte  // the path below the link's slug, as it was sent; nil if the slug is the whole path
+	slowPath  bool    // the visit takes the slow steps, too
+	vacancy   vacancy // what it has found instead, if filters are to see it; the record is then a blank one
+	ifMissing bool    // it has found a link that applies only where the origin has nothing
 
 	// What filters and leases have decided.
 	boundFilters []boundFilter // of the domain and the link
@@ -119,6 +120,7 @@ type buffers struct {
 type awaited struct {
 	password *passwordAttempt
 	lease    LeaseQueue
+	body     bool // which the door has not read yet
 }
 
 // history is what a visit takes along when it begins again, perhaps in another slot.
@@ -158,7 +160,9 @@ func (v *visit) remember(past *history) {
 }
 
 // awaits reports whether the visit has to wait and begin again.
-func (v *visit) awaits() bool { return v.awaited.password != nil || v.awaited.lease != nil }
+func (v *visit) awaits() bool {
+	return v.awaited.password != nil || v.awaited.lease != nil || v.awaited.body
+}
 
 // end records the visit and releases its slot. It must be deferred: a panic ends this visit alone.
 func (v *visit) end() {
@@ -170,6 +174,9 @@ func (v *visit) end() {
 	case v.trace != nil:
 		v.endTrace()
 	default:
+		if v.domain != nil && len(v.domain.headers) > 0 {
+			v.addDomainHeaders()
+		}
 		v.count()
 		v.recordClick()
 		if v.config.AccessLog != nil {

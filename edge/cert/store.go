@@ -21,6 +21,9 @@ type Config struct {
 	PollEvery time.Duration    // how often the files are checked; default 10 s
 	Now       func() time.Time // the fleet's time, which rotates ticket keys; default time.Now
 	Logger    *slog.Logger     // nil discards
+
+	// OffersHTTP2 reports whether clients that ask for a name may choose HTTP/2; nil: none may.
+	OffersHTTP2 func(name string) bool
 }
 
 func (c Config) withDefaults() Config {
@@ -80,6 +83,9 @@ func Open(config Config) (*Store, error) {
 			return s.index.Load().choose(hello)
 		},
 	}
+	if config.OffersHTTP2 != nil {
+		s.offerHTTP2()
+	}
 	s.index.Store(newIndex(nil, nil, nil))
 	for i, pair := range config.Pairs {
 		s.loaded[i].pair = pair
@@ -89,6 +95,22 @@ func Open(config Config) (*Store, error) {
 	}
 	s.rotate(true)
 	return s, nil
+}
+
+// ProtocolHTTP2 is the name of HTTP/2 in a handshake.
+const ProtocolHTTP2 = "h2"
+
+// offerHTTP2 adds HTTP/2 to the protocols of some names. It must be called before there are ticket keys: a
+// configuration without its own uses the listener's, as they rotate.
+func (s *Store) offerHTTP2() {
+	withHTTP2 := s.tls.Clone()
+	withHTTP2.NextProtos = append([]string{ProtocolHTTP2}, s.tls.NextProtos...)
+	s.tls.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		if s.config.OffersHTTP2(hello.ServerName) {
+			return withHTTP2, nil
+		}
+		return nil, nil
+	}
 }
 
 // TLS returns the configuration for a listener. It is always the same one, and must not be

@@ -138,6 +138,9 @@ func (c *countedConn) Close() error {
 	return c.Conn.Close()
 }
 
+// NetConn returns the connection that is counted.
+func (c *countedConn) NetConn() net.Conn { return c.Conn }
+
 // AddressOf returns the IP address of a peer, without zone; invalid if it has
 // none.
 func AddressOf(peer net.Addr) netip.Addr {

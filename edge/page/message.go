@@ -171,6 +171,18 @@ var messages = [kinds][languages]message{
 			Note:  true,
 		},
 	},
+	OriginDown: {
+		English: {
+			Title: "This site is not answering",
+			Text:  "The page cannot be loaded at the moment.",
+			Hint:  "Wait a moment, then reload this page.",
+		},
+		Chinese: {
+			Title: "网站暂时没有响应",
+			Text:  "现在无法加载这个页面。",
+			Hint:  "请稍等片刻，再刷新页面。",
+		},
+	},
 	Maintenance: {
 		English: {
 			Title: "Closed for maintenance",

@@ -34,6 +34,7 @@ const (
 	Gone                    // a filter says that it is gone for good
 	Withheld                // a filter withholds it for legal reasons
 	Maintenance             // a filter says that it is closed for a while
+	OriginDown              // the server behind a site does not answer
 	kinds       = iota
 )
 
@@ -65,6 +66,7 @@ var kindNames = [kinds]string{
 	Gone:        "gone",
 	Withheld:    "withheld",
 	Maintenance: "maintenance",
+	OriginDown:  "origin-down",
 }
 
 // String returns the kind's name.
@@ -104,6 +106,7 @@ var statuses = [kinds]int{
 	Gone:        410,
 	Withheld:    451,
 	Maintenance: 503,
+	OriginDown:  502,
 }
 
 // Status returns the HTTP status of a page. BadRequest gives 400; the page's texts also

@@ -208,6 +208,7 @@ var plans = [kinds]plan{
 	Gone:        {template: "message.html"},
 	Withheld:    {template: "message.html"},
 	Maintenance: {template: "message.html"},
+	OriginDown:  {template: "message.html"},
 }
 
 // sheet is a plan with its files read.

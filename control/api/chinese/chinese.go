@@ -105,6 +105,11 @@ var fields = func() map[string]label {
 		"fold_case":          {"Ignore case", "不区分大小写"},
 		"check_destinations": {"Check destinations", "检查目标网址"},
 		"guest_url":          {"Console address for guests", "访客新建短链的地址"},
+		"origin":             {"Origin", "源站"},
+		"origin_name":        {"Name in the origin's certificate", "源站证书上的域名"},
+		"origin_ca":          {"Authority of the origin's certificate", "源站证书的颁发机构"},
+		"headers":            {"Headers", "响应头"},
+		"short_link_habits":  {"Forgive stray characters after links", "容忍短链后的多余字符"},
 		"logo_color":         {"Colour of the logo", "标志的颜色"},
 		"add":                {"Entries to add", "要加上的"},
 		"reason":             {"Reason", "原因"},
@@ -161,6 +166,8 @@ var fields = func() map[string]label {
 		"ask":                {"Question", "问题"},
 		"example":            {"Example", "示例"},
 		"packages":           {"Android packages", "安卓包名"},
+
+		"origin_timeout_seconds": {"Seconds to wait for the origin", "等待源站的秒数"},
 	}
 	for _, f := range link.Fields {
 		if f.Chinese != "" {

@@ -198,6 +198,7 @@ func (d *dev) start(ctx context.Context) error {
 			"--config", "", // not the settings of this machine's own edge
 			"--listen", d.ports.edge.address, "--admin", d.ports.admin.address, "--data", filepath.Join(d.data, "edge"),
 			"--upstream", d.node.FeedAddress(), "--id", "edge-1", "--log-level", d.logLevel, "--go-filters",
+			"--private-origins", "127.0.0.0/8,::1",
 		},
 	}
 	if err := d.edge.start(); err != nil {

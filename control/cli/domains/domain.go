@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -98,10 +99,11 @@ func showDomain(c *command.Line, got *client.Response, d *client.Domain, certifi
 		return ""
 	}
 	number := func(n int) string { return yes(n != 0, strconv.Itoa(n)) }
-	return c.Pairs([][2]string{
+	return c.Pairs(slices.Concat([][2]string{
 		{"domain", link.Domain(d.Name).Unicode()},
 		{"base URL", shownBase(d.Name, d.BaseURL)},
 		{"default", yes(d.Default, "yes")},
+	}, sitePairs(d), [][2]string{
 		{"bare domain", d.RootURL},
 		{"unknown links", d.NotFoundURL},
 		{"ignores case", yes(d.FoldCase, "yes")},
@@ -117,7 +119,7 @@ func showDomain(c *command.Line, got *client.Response, d *client.Domain, certifi
 		{"checks destinations", yes(d.CheckDestinations, "yes")},
 		{"filters", usage.ShowBindings(d.Filters)},
 		{"certificate", certificate},
-	}...)
+	})...)
 }
 
 // domainTexts are the text flags of domain set, with their fields.
@@ -125,6 +127,8 @@ var domainTexts = []struct{ flag, field, usage string }{
 	{"base-url", "base_url", "`URL` that short links on the domain start with; empty: https:// and the domain"},
 	{"root-url", "root_url", "`URL` that visitors to the bare domain are redirected to; empty: they see a page"},
 	{"not-found-url", "not_found_url", "`URL` that visitors to unknown links are redirected to; empty: they see a page"},
+	{"origin", "origin", "`URL` of the site's server, which gets every request that no link or rule answers; empty: none"},
+	{"origin-name", "origin_name", "`name` that the origin's certificate must have; empty: the host of --origin"},
 	{"page-name", "page_name", "`name` shown on the domain's pages"},
 	{"logo-color", "logo_color", "`colour` of the logo on the domain's pages, such as '#1f6feb'"},
 	{"footer", "footer_text", "`text` at the bottom of every page, such as an ICP licence number"},
@@ -137,12 +141,14 @@ func setCommand(c *command.Line) *cobra.Command {
 	w := &command.Waiting{}
 	var robots string
 	var reserved, schemes []string
+	site := &siteFlags{}
 	cmd := &cobra.Command{
 		Use: "set DOMAIN", Short: "Register a domain or change its settings", Args: usage.Args("the domain"),
 		Long: "Register a domain or change its settings. Settings that are not given as flags stay the same, and an empty value removes a setting.",
 		Example: `  suodi domain set go.example.com --page-name Example --footer 'ICP备12345678号' --footer-url https://beian.miit.gov.cn/
   suodi domain set go.example.com --fold-case --slug-length 6 --reserve admin,login --time-zone Asia/Shanghai
-  suodi domain set go.example.com --robots-txt robots.txt`,
+  suodi domain set go.example.com --robots-txt robots.txt
+  suodi domain set shop.example.com --origin http://10.0.0.5:8080 --header 'Strict-Transport-Security: max-age=31536000'`,
 		ValidArgsFunction: c.CompleteDomains,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fields := map[string]any{}
@@ -175,6 +181,9 @@ func setCommand(c *command.Line) *cobra.Command {
 			if wrong != nil {
 				return usage.Wrong(cmd, "--robots-txt: %s", wrong)
 			}
+			if err := site.read(c, cmd, args[0], fields); err != nil {
+				return err
+			}
 			return setDomain(cmd.Context(), c, args[0], fields, w.Change())
 		},
 	}
@@ -192,6 +201,7 @@ func setCommand(c *command.Line) *cobra.Command {
 	flags.StringSliceVar(&reserved, "reserve", nil, "`slugs` that new links cannot use, separated by commas; this includes paths below them")
 	flags.Int("default-status", 0, "default redirect status `code` of new links: 301, 302, 307 or 308; 0: the default of 302")
 	flags.StringVar(&robots, "robots-txt", "", "`file` to serve as /robots.txt, or - for standard input; empty: the default")
+	site.register(c, cmd)
 	w.Register(cmd)
 	return cmd
 }

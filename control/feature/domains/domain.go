@@ -170,9 +170,16 @@ func (s *Service) storeDomain(
 		return nil, err
 	}
 	put := &statepb.PutDomain{Domain: fields.stored(name), Expected: expected}
+	old := checker.Domains[name].Domain
+	if err := fields.checkSite(old, put.GetDomain()); err != nil {
+		return nil, err
+	}
+	if err := s.checkEdgesServe(old, put.GetDomain()); err != nil {
+		return nil, err
+	}
 	op := &statepb.Operation{Operation: &statepb.Operation_PutDomain{PutDomain: put}}
 	check := s.guard.For(in.GuardInput)
-	if !slices.EqualFunc(put.GetDomain().GetFilters(), checker.Domains[name].GetFilters(), isSameBinding) {
+	if !slices.EqualFunc(put.GetDomain().GetFilters(), old.GetFilters(), isSameBinding) {
 		change := risk.Change{Kind: "domain", Name: string(name), Domain: name, Make: risk.By(op)}
 		if err := check.Assess(ctx, change); err != nil {
 			return nil, err

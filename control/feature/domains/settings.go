@@ -28,6 +28,8 @@ type DomainFields struct {
 	SlugLength  int      `json:"slug_length,omitempty" minimum:"0" maximum:"64" doc:"Length of generated slugs, at least 4; default: 7. When slugs of this length run out, longer ones are generated."`
 	Reserved    []string `json:"reserved_slugs,omitempty" maxItems:"200" doc:"Slugs that new links cannot have, such as admin. Paths below them are reserved too, and case does not matter. Existing links are kept."`
 
+	SiteFields
+
 	DefaultStatus int `json:"default_status,omitempty" doc:"Status code of links created without one: 301, 302 (default), 307 or 308."`
 
 	PageName   string `json:"page_name,omitempty" maxLength:"60" doc:"Name shown on the domain's pages, such as your company's."`
@@ -193,7 +195,7 @@ func isOrigin(address *url.URL) bool {
 	return isWeb && address.Host != "" && address.User == nil && !hasMore
 }
 
-// stored returns settings that are normalized as the state keeps them.
+// stored returns settings that are normalized as the state keeps them, without those that checkSite adds.
 func (f *DomainFields) stored(name link.Domain) *statepb.Domain {
 	return &statepb.Domain{
 		Name:              string(name),
@@ -239,5 +241,6 @@ func fieldsOf(view *catalog.View, domain state.Domain) DomainFields {
 		CheckDestinations: domain.GetCheckDestinations(),
 		GuestURL:          domain.GetGuestUrl(),
 		Filters:           view.ShowBindings(state.ToBindings(domain.GetFilters())),
+		SiteFields:        siteFieldsOf(domain.Domain),
 	}
 }

@@ -8,8 +8,10 @@ type Level uint32
 const (
 	// LevelAnswers runs filters with abi.Manifest.Novelties, and knows lists of parts.
 	LevelAnswers Level = 1
+	// LevelSites passes requests to domains' origins, and adds domains' headers.
+	LevelSites Level = 2
 	// LatestLevel is that of this program.
-	LatestLevel = LevelAnswers
+	LatestLevel = LevelSites
 )
 
 // Below returns the ids of those of some edges, which are sorted by id, that have less than this level.

@@ -14327,6 +14327,8 @@ type Domain struct {
 	Reserved          []string                `protobuf:"bytes,31,rep,name=reserved,proto3" json:"reserved,omitempty"`                                             // slugs that new links cannot have, in lower case and sorted
 	AppSchemes        []string                `protobuf:"bytes,32,rep,name=app_schemes,json=appSchemes,proto3" json:"app_schemes,omitempty"`                       // URL schemes that its links may use beside http and https, sorted
 	GuestUrl          string                  `protobuf:"bytes,309,opt,name=guest_url,json=guestUrl,proto3" json:"guest_url,omitempty"`                            // address of the console at which everybody may make links; empty: nobody
+	Origin            *feedpb.Origin          `protobuf:"bytes,1300,opt,name=origin,proto3" json:"origin,omitempty"`                                               // absent: the domain is not a site
+	Headers           []*feedpb.Header        `protobuf:"bytes,1301,rep,name=headers,proto3" json:"headers,omitempty"`                                             // added to its answers, sorted by name
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -14492,6 +14494,20 @@ func (x *Domain) GetGuestUrl() string {
 		return x.GuestUrl
 	}
 	return ""
+}
+
+func (x *Domain) GetOrigin() *feedpb.Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+func (x *Domain) GetHeaders() []*feedpb.Header {
+	if x != nil {
+		return x.Headers
+	}
+	return nil
 }
 
 // Filter holds which versions of a filter are in force, staged or on trial; the versions are stored
@@ -20353,7 +20369,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04Card\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x14\n" +
-	"\x05image\x18\x03 \x01(\tR\x05image\"\xef\x04\n" +
+	"\x05image\x18\x03 \x01(\tR\x05image\"\xd1\x05\n" +
 	"\x06Domain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x19\n" +
 	"\bbase_url\x18\x02 \x01(\tR\abaseUrl\x12\x18\n" +
@@ -20380,7 +20396,11 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\breserved\x18\x1f \x03(\tR\breserved\x12\x1f\n" +
 	"\vapp_schemes\x18  \x03(\tR\n" +
 	"appSchemes\x12\x1c\n" +
-	"\tguest_url\x18\xb5\x02 \x01(\tR\bguestUrl\"\xf8\x01\n" +
+	"\tguest_url\x18\xb5\x02 \x01(\tR\bguestUrl\x12.\n" +
+	"\x06origin\x18\x94\n" +
+	" \x01(\v2\x15.suodi.feed.v1.OriginR\x06origin\x120\n" +
+	"\aheaders\x18\x95\n" +
+	" \x03(\v2\x15.suodi.feed.v1.HeaderR\aheaders\"\xf8\x01\n" +
 	"\x06Filter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06newest\x18\x02 \x01(\rR\x06newest\x12\x16\n" +
@@ -21188,6 +21208,8 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*feedpb.LeaseRest)(nil),     // 241: suodi.feed.v1.LeaseRest
 	(*feedpb.Lease)(nil),         // 242: suodi.feed.v1.Lease
 	(*feedpb.FilterBinding)(nil), // 243: suodi.feed.v1.FilterBinding
+	(*feedpb.Origin)(nil),        // 244: suodi.feed.v1.Origin
+	(*feedpb.Header)(nil),        // 245: suodi.feed.v1.Header
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	8,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -21460,50 +21482,52 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	171, // 267: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
 	176, // 268: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
 	243, // 269: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	182, // 270: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	49,  // 271: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	234, // 272: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 273: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	49,  // 274: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	187, // 275: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	189, // 276: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	191, // 277: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	192, // 278: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	193, // 279: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	191, // 280: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	195, // 281: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	191, // 282: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	191, // 283: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	231, // 284: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
-	7,   // 285: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	234, // 286: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	201, // 287: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	234, // 288: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	234, // 289: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	207, // 290: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	161, // 291: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	211, // 292: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	234, // 293: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	234, // 294: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	215, // 295: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	230, // 296: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
-	232, // 297: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
-	217, // 298: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
-	218, // 299: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
-	219, // 300: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
-	225, // 301: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	232, // 302: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
-	227, // 303: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	230, // 304: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
-	232, // 305: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
-	229, // 306: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
-	231, // 307: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
-	231, // 308: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
-	309, // [309:309] is the sub-list for method output_type
-	309, // [309:309] is the sub-list for method input_type
-	309, // [309:309] is the sub-list for extension type_name
-	309, // [309:309] is the sub-list for extension extendee
-	0,   // [0:309] is the sub-list for field type_name
+	244, // 270: suodi.state.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	245, // 271: suodi.state.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	182, // 272: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	49,  // 273: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	234, // 274: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 275: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	49,  // 276: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	187, // 277: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	189, // 278: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	191, // 279: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	192, // 280: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	193, // 281: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	191, // 282: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	195, // 283: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	191, // 284: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	191, // 285: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	231, // 286: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	7,   // 287: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	234, // 288: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	201, // 289: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	234, // 290: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	234, // 291: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	207, // 292: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	161, // 293: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	211, // 294: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	234, // 295: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	234, // 296: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	215, // 297: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	230, // 298: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	232, // 299: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	217, // 300: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
+	218, // 301: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
+	219, // 302: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
+	225, // 303: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	232, // 304: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	227, // 305: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	230, // 306: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	232, // 307: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	229, // 308: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	231, // 309: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	231, // 310: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	311, // [311:311] is the sub-list for method output_type
+	311, // [311:311] is the sub-list for method input_type
+	311, // [311:311] is the sub-list for extension type_name
+	311, // [311:311] is the sub-list for extension extendee
+	0,   // [0:311] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }

@@ -92,7 +92,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 				logger.Error("cannot reload everything", "error", err)
 			}
 		case <-server.HandedOver():
-			return server.Close()
+			return server.Retire(ctx)
 		case <-ctx.Done():
 			supervisor.Stopping(logger)
 			logger.Info("draining", "delay", settings.DrainDelay.String())

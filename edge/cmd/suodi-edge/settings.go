@@ -43,6 +43,8 @@ type settings struct {
 	Proxies       []string
 	ProxyProtocol bool
 
+	PrivateOrigins []string
+
 	RatePerAddress        float64
 	Rate                  float64
 	ConnectionsPerAddress int
@@ -224,6 +226,11 @@ func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 		"`networks` of proxies that are trusted to set X-Forwarded-For, such as 10.0.0.0/8, separated by commas",
 	)
 	flags.BoolVar(&s.ProxyProtocol, "proxy-protocol", s.ProxyProtocol, "expect connections from --proxies to begin with a PROXY header, version 1 or 2")
+	flags.Var(
+		list{&s.PrivateOrigins, checkNetwork},
+		"private-origins",
+		"`networks` outside the public internet in which domains' origins may be, such as 127.0.0.1 or 10.0.0.0/8, separated by commas",
+	)
 	flags.Float64Var(
 		&s.RatePerAddress,
 		"rate-per-address",
@@ -338,6 +345,7 @@ func (s *settings) config(logger *slog.Logger) (edge.Config, error) {
 		config.Certificates = append(config.Certificates, cert.Pair{Certificate: certificate, Key: key})
 	}
 	config.Proxies, config.Uncounted = networks(s.Proxies), networks(s.Uncounted)
+	config.PrivateOrigins = networks(s.PrivateOrigins)
 	return config, nil
 }
 

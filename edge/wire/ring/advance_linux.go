@@ -58,6 +58,8 @@ func (l *loop) advance(c *Conn) {
 	l.receive(c)
 	if c.closed.Load() {
 		l.finish(c)
+	} else if c.detaching.Load() {
+		l.release(c)
 	}
 }
 
@@ -210,7 +212,7 @@ func (l *loop) sent(c *Conn, done uring.Completion) {
 		c.out.failed, c.out.waiting = os.NewSyscallError("write", err), nil
 	}
 	switch {
-	case c.out.unsent() || c.closed.Load() || c.out.failed != nil:
+	case c.out.unsent() || c.closed.Load() || c.out.failed != nil || c.detaching.Load():
 		l.todo = append(l.todo, c)
 	case !c.attended:
 		one, other := c.out.release()

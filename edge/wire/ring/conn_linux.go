@@ -29,6 +29,9 @@ type Conn struct {
 	watched  atomic.Int64 // the loop checks deadlines by this time
 	moved    atomic.Bool  // watched must be updated by the loop
 
+	detaching atomic.Bool              // its goroutine waits for the loop to release the socket
+	detached  atomic.Pointer[detached] // nil: the loop serves it
+
 	// Used by the goroutine that has it.
 	first int64 // when the first request must be complete, for the next SetReadDeadline
 	state any   // see Handed
@@ -82,12 +85,18 @@ func port(n uint16) int {
 
 // Read implements net.Conn.
 func (c *Conn) Read(p []byte) (int, error) {
+	if d := c.detached.Load(); d != nil {
+		return d.Read(p)
+	}
 	n, err := c.in.read(c, p)
 	return n, c.wrap("read", err)
 }
 
 // Write buffers all of p to be sent, and blocks while the buffer is full.
 func (c *Conn) Write(p []byte) (int, error) {
+	if d := c.detached.Load(); d != nil {
+		return d.Write(p)
+	}
 	n, err := c.out.write(c, p)
 	return n, c.wrap("write", err)
 }
@@ -107,6 +116,9 @@ func (c *Conn) Close() error {
 	}
 	c.in.close()
 	c.out.close(c.loop.clock.now.Load())
+	if d := c.detached.Load(); d != nil {
+		return d.Close()
+	}
 	c.loop.mark(c)
 	return nil
 }
@@ -121,6 +133,9 @@ func (c *Conn) endSoon(until int64) {
 
 // LocalAddr returns the address to which the client connected.
 func (c *Conn) LocalAddr() net.Addr {
+	if d := c.detached.Load(); d != nil {
+		return d.LocalAddr()
+	}
 	if !c.listener.address.IP.IsUnspecified() {
 		return c.listener.address
 	}
@@ -153,6 +168,9 @@ func (c *Conn) SetDeadline(t time.Time) error {
 // SetReadDeadline sets when reading fails. The time for a first request began before a goroutine had
 // the connection.
 func (c *Conn) SetReadDeadline(t time.Time) error {
+	if d := c.detached.Load(); d != nil {
+		return d.SetReadDeadline(t)
+	}
 	first := c.first
 	if first != never {
 		c.first = never
@@ -162,7 +180,12 @@ func (c *Conn) SetReadDeadline(t time.Time) error {
 
 // SetWriteDeadline sets when writing fails, and until when data written from now on
 // may be sent.
-func (c *Conn) SetWriteDeadline(t time.Time) error { return c.setDeadline(&c.out.direction, t, never) }
+func (c *Conn) SetWriteDeadline(t time.Time) error {
+	if d := c.detached.Load(); d != nil {
+		return d.SetWriteDeadline(t)
+	}
+	return c.setDeadline(&c.out.direction, t, never)
+}
 
 func (c *Conn) setDeadline(d *direction, t time.Time, latest int64) error {
 	if c.closed.Load() {

@@ -38,7 +38,7 @@
 // Files: service (what the loops' user provides), loops (all loops, and their clock), loop (one of
 // them), table (a loop's connections and their deadlines), advance (requests and their results),
 // attend (connections without a goroutine, and handing them over), together (their responses), conn with inbound and outbound,
-// listener with accept.
+// detach (taking a connection off its loop), listener with accept.
 //
 // # What differs from net's connections
 //
@@ -46,6 +46,8 @@
 //     blocks while maxWaiting bytes are unsent. Close sends the rest, until the deadline
 //     that applied when it was written. (Not the one that applies when closing: package
 //     crypto/tls sets that to the present just before.)
+//   - Bytes are copied once more, and received 2 KB at a time: bulk costs three times as much. Conn.Detach
+//     turns a connection into one of net's.
 //   - Deadlines pass up to a tenth of a second late. Moving one costs no timer.
 //
 // # Traps

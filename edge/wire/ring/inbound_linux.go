@@ -18,6 +18,7 @@ type inbound struct {
 	later    bool   // the socket had no more data when last received from
 	idle     bool   // the next request has not begun
 	parked   bool   // the reader has left because it is idle
+	released bool   // the loop has given up the socket
 	into     []byte // the waiting reader's buffer; nil: none
 	got      int    // bytes received into it
 	rest     []byte // received data that did not fit, or had no reader

@@ -26,7 +26,7 @@ func (l *loop) forget(c *Conn) {
 	c.gone = true
 	l.conns[c.slot], l.alarms[c.slot] = nil, never
 	l.free = append(l.free, c.slot)
-	if c.admitted {
+	if c.admitted && !c.in.released {
 		c.listener.service.Leave(&c.remote)
 	}
 	if !c.attended {

@@ -3983,6 +3983,8 @@ type Domain struct {
 	RobotsTxt     string                 `protobuf:"bytes,17,opt,name=robots_txt,json=robotsTxt,proto3" json:"robots_txt,omitempty"`           // empty: the default
 	Files         []*DomainFile          `protobuf:"bytes,18,rep,name=files,proto3" json:"files,omitempty"`                                    // sorted by path
 	GuestUrl      string                 `protobuf:"bytes,310,opt,name=guest_url,json=guestUrl,proto3" json:"guest_url,omitempty"`             // address of the console where visitors report links; empty: they cannot
+	Origin        *Origin                `protobuf:"bytes,1300,opt,name=origin,proto3" json:"origin,omitempty"`                                // gets what no link or rule answers; absent: the domain is not a site
+	Headers       []*Header              `protobuf:"bytes,1301,rep,name=headers,proto3" json:"headers,omitempty"`                              // added to its answers, sorted by name
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4136,6 +4138,150 @@ func (x *Domain) GetGuestUrl() string {
 	return ""
 }
 
+func (x *Domain) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+func (x *Domain) GetHeaders() []*Header {
+	if x != nil {
+		return x.Headers
+	}
+	return nil
+}
+
+// Origin is the server behind a domain.
+type Origin struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Url             string                 `protobuf:"bytes,1,opt,name=url,proto3" json:"url,omitempty"`                                                   // a scheme, a host and perhaps a port
+	TlsName         string                 `protobuf:"bytes,2,opt,name=tls_name,json=tlsName,proto3" json:"tls_name,omitempty"`                            // that its certificate must have; empty: the host of the URL
+	Ca              string                 `protobuf:"bytes,3,opt,name=ca,proto3" json:"ca,omitempty"`                                                     // certificates in PEM, of which one must have signed its own; empty: those of the edge's system
+	TimeoutSeconds  uint32                 `protobuf:"varint,4,opt,name=timeout_seconds,json=timeoutSeconds,proto3" json:"timeout_seconds,omitempty"`      // how long it may be silent; 0: the default
+	ShortLinkHabits bool                   `protobuf:"varint,5,opt,name=short_link_habits,json=shortLinkHabits,proto3" json:"short_link_habits,omitempty"` // the domain's links are also found with + or stray characters after them
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Origin) Reset() {
+	*x = Origin{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Origin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Origin) ProtoMessage() {}
+
+func (x *Origin) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Origin.ProtoReflect.Descriptor instead.
+func (*Origin) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Origin) GetUrl() string {
+	if x != nil {
+		return x.Url
+	}
+	return ""
+}
+
+func (x *Origin) GetTlsName() string {
+	if x != nil {
+		return x.TlsName
+	}
+	return ""
+}
+
+func (x *Origin) GetCa() string {
+	if x != nil {
+		return x.Ca
+	}
+	return ""
+}
+
+func (x *Origin) GetTimeoutSeconds() uint32 {
+	if x != nil {
+		return x.TimeoutSeconds
+	}
+	return 0
+}
+
+func (x *Origin) GetShortLinkHabits() bool {
+	if x != nil {
+		return x.ShortLinkHabits
+	}
+	return false
+}
+
+// Header is a header of a response.
+type Header struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"` // in any case
+	Value         string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Header) Reset() {
+	*x = Header{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Header) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Header) ProtoMessage() {}
+
+func (x *Header) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Header.ProtoReflect.Descriptor instead.
+func (*Header) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *Header) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Header) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
 // DomainFile is a file that a domain serves.
 type DomainFile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4148,7 +4294,7 @@ type DomainFile struct {
 
 func (x *DomainFile) Reset() {
 	*x = DomainFile{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4160,7 +4306,7 @@ func (x *DomainFile) String() string {
 func (*DomainFile) ProtoMessage() {}
 
 func (x *DomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4173,7 +4319,7 @@ func (x *DomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainFile.ProtoReflect.Descriptor instead.
 func (*DomainFile) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *DomainFile) GetPath() string {
@@ -4210,7 +4356,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4222,7 +4368,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4235,7 +4381,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Blocklist) GetBan() bool {
@@ -4270,7 +4416,7 @@ type FilterBinding struct {
 
 func (x *FilterBinding) Reset() {
 	*x = FilterBinding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4282,7 +4428,7 @@ func (x *FilterBinding) String() string {
 func (*FilterBinding) ProtoMessage() {}
 
 func (x *FilterBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4295,7 +4441,7 @@ func (x *FilterBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterBinding.ProtoReflect.Descriptor instead.
 func (*FilterBinding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *FilterBinding) GetName() string {
@@ -4331,7 +4477,7 @@ type Platform struct {
 
 func (x *Platform) Reset() {
 	*x = Platform{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4343,7 +4489,7 @@ func (x *Platform) String() string {
 func (*Platform) ProtoMessage() {}
 
 func (x *Platform) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4356,7 +4502,7 @@ func (x *Platform) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Platform.ProtoReflect.Descriptor instead.
 func (*Platform) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Platform) GetNumber() uint32 {
@@ -4435,7 +4581,7 @@ type Alternative struct {
 
 func (x *Alternative) Reset() {
 	*x = Alternative{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4447,7 +4593,7 @@ func (x *Alternative) String() string {
 func (*Alternative) ProtoMessage() {}
 
 func (x *Alternative) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4460,7 +4606,7 @@ func (x *Alternative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Alternative.ProtoReflect.Descriptor instead.
 func (*Alternative) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Alternative) GetPrefix() string {
@@ -4495,7 +4641,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4507,7 +4653,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4520,7 +4666,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Chain) GetBindings() []*Binding {
@@ -4553,7 +4699,7 @@ type Binding struct {
 
 func (x *Binding) Reset() {
 	*x = Binding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4565,7 +4711,7 @@ func (x *Binding) String() string {
 func (*Binding) ProtoMessage() {}
 
 func (x *Binding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4578,7 +4724,7 @@ func (x *Binding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Binding.ProtoReflect.Descriptor instead.
 func (*Binding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Binding) GetFilter() string {
@@ -4637,7 +4783,7 @@ type BindingCanary struct {
 
 func (x *BindingCanary) Reset() {
 	*x = BindingCanary{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4649,7 +4795,7 @@ func (x *BindingCanary) String() string {
 func (*BindingCanary) ProtoMessage() {}
 
 func (x *BindingCanary) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4662,7 +4808,7 @@ func (x *BindingCanary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindingCanary.ProtoReflect.Descriptor instead.
 func (*BindingCanary) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *BindingCanary) GetVersion() uint32 {
@@ -4705,7 +4851,7 @@ type ManagedCertificate struct {
 
 func (x *ManagedCertificate) Reset() {
 	*x = ManagedCertificate{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4717,7 +4863,7 @@ func (x *ManagedCertificate) String() string {
 func (*ManagedCertificate) ProtoMessage() {}
 
 func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4730,7 +4876,7 @@ func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ManagedCertificate.ProtoReflect.Descriptor instead.
 func (*ManagedCertificate) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ManagedCertificate) GetChain() []byte {
@@ -4767,7 +4913,7 @@ type AcmeChallenge struct {
 
 func (x *AcmeChallenge) Reset() {
 	*x = AcmeChallenge{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4779,7 +4925,7 @@ func (x *AcmeChallenge) String() string {
 func (*AcmeChallenge) ProtoMessage() {}
 
 func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4792,7 +4938,7 @@ func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcmeChallenge.ProtoReflect.Descriptor instead.
 func (*AcmeChallenge) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *AcmeChallenge) GetToken() string {
@@ -5152,7 +5298,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05sales\x18\xae\x03 \x01(\rR\x05sales\"Q\n" +
 	"\x04Nack\x123\n" +
 	"\brevision\x18\x01 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\x12\x14\n" +
-	"\x05error\x18\x02 \x01(\tR\x05error\"\xae\x04\n" +
+	"\x05error\x18\x02 \x01(\tR\x05error\"\x90\x05\n" +
 	"\x06Domain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\adefault\x18\x02 \x01(\bR\adefault\x12\"\n" +
@@ -5175,7 +5321,20 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\n" +
 	"robots_txt\x18\x11 \x01(\tR\trobotsTxt\x12/\n" +
 	"\x05files\x18\x12 \x03(\v2\x19.suodi.feed.v1.DomainFileR\x05files\x12\x1c\n" +
-	"\tguest_url\x18\xb6\x02 \x01(\tR\bguestUrl\"N\n" +
+	"\tguest_url\x18\xb6\x02 \x01(\tR\bguestUrl\x12.\n" +
+	"\x06origin\x18\x94\n" +
+	" \x01(\v2\x15.suodi.feed.v1.OriginR\x06origin\x120\n" +
+	"\aheaders\x18\x95\n" +
+	" \x03(\v2\x15.suodi.feed.v1.HeaderR\aheaders\"\x9a\x01\n" +
+	"\x06Origin\x12\x10\n" +
+	"\x03url\x18\x01 \x01(\tR\x03url\x12\x19\n" +
+	"\btls_name\x18\x02 \x01(\tR\atlsName\x12\x0e\n" +
+	"\x02ca\x18\x03 \x01(\tR\x02ca\x12'\n" +
+	"\x0ftimeout_seconds\x18\x04 \x01(\rR\x0etimeoutSeconds\x12*\n" +
+	"\x11short_link_habits\x18\x05 \x01(\bR\x0fshortLinkHabits\"2\n" +
+	"\x06Header\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"N\n" +
 	"\n" +
 	"DomainFile\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
@@ -5245,7 +5404,7 @@ func file_protocol_feed_feedpb_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_protocol_feed_feedpb_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
+var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
 var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(Standing)(0),              // 0: suodi.feed.v1.Standing
 	(Goodbye_Reason)(0),        // 1: suodi.feed.v1.Goodbye.Reason
@@ -5294,16 +5453,18 @@ var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(*ClickReceipt)(nil),       // 44: suodi.feed.v1.ClickReceipt
 	(*Nack)(nil),               // 45: suodi.feed.v1.Nack
 	(*Domain)(nil),             // 46: suodi.feed.v1.Domain
-	(*DomainFile)(nil),         // 47: suodi.feed.v1.DomainFile
-	(*Blocklist)(nil),          // 48: suodi.feed.v1.Blocklist
-	(*FilterBinding)(nil),      // 49: suodi.feed.v1.FilterBinding
-	(*Platform)(nil),           // 50: suodi.feed.v1.Platform
-	(*Alternative)(nil),        // 51: suodi.feed.v1.Alternative
-	(*Chain)(nil),              // 52: suodi.feed.v1.Chain
-	(*Binding)(nil),            // 53: suodi.feed.v1.Binding
-	(*BindingCanary)(nil),      // 54: suodi.feed.v1.BindingCanary
-	(*ManagedCertificate)(nil), // 55: suodi.feed.v1.ManagedCertificate
-	(*AcmeChallenge)(nil),      // 56: suodi.feed.v1.AcmeChallenge
+	(*Origin)(nil),             // 47: suodi.feed.v1.Origin
+	(*Header)(nil),             // 48: suodi.feed.v1.Header
+	(*DomainFile)(nil),         // 49: suodi.feed.v1.DomainFile
+	(*Blocklist)(nil),          // 50: suodi.feed.v1.Blocklist
+	(*FilterBinding)(nil),      // 51: suodi.feed.v1.FilterBinding
+	(*Platform)(nil),           // 52: suodi.feed.v1.Platform
+	(*Alternative)(nil),        // 53: suodi.feed.v1.Alternative
+	(*Chain)(nil),              // 54: suodi.feed.v1.Chain
+	(*Binding)(nil),            // 55: suodi.feed.v1.Binding
+	(*BindingCanary)(nil),      // 56: suodi.feed.v1.BindingCanary
+	(*ManagedCertificate)(nil), // 57: suodi.feed.v1.ManagedCertificate
+	(*AcmeChallenge)(nil),      // 58: suodi.feed.v1.AcmeChallenge
 }
 var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	0,  // 0: suodi.feed.v1.LookResponse.standing:type_name -> suodi.feed.v1.Standing
@@ -5371,17 +5532,19 @@ var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	43, // 62: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
 	43, // 63: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
 	16, // 64: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
-	49, // 65: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	47, // 66: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
-	51, // 67: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
-	53, // 68: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
-	53, // 69: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
-	54, // 70: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
-	71, // [71:71] is the sub-list for method output_type
-	71, // [71:71] is the sub-list for method input_type
-	71, // [71:71] is the sub-list for extension type_name
-	71, // [71:71] is the sub-list for extension extendee
-	0,  // [0:71] is the sub-list for field type_name
+	51, // 65: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	49, // 66: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
+	47, // 67: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	48, // 68: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	53, // 69: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
+	55, // 70: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
+	55, // 71: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
+	56, // 72: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
+	73, // [73:73] is the sub-list for method output_type
+	73, // [73:73] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_protocol_feed_feedpb_feed_proto_init() }
@@ -5432,7 +5595,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_protocol_feed_feedpb_feed_proto_rawDesc), len(file_protocol_feed_feedpb_feed_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   55,
+			NumMessages:   57,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

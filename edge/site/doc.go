@@ -1,0 +1,16 @@
+// Package site passes requests to the origins of domains. It must know nothing of links, rules or sockets for
+// visitors: package answer has decided that a request is passed, and package edge has read it.
+//
+// Requests and answers are streamed through net/http's ReverseProxy. Nothing is cached and no page is rewritten.
+// ReverseProxy is corrected where it would change a message or trust a visitor:
+//
+//   - The origin gets path and query as they were sent. ReverseProxy would drop parameters with a semicolon, and encode
+//     a path anew, which turns %2F into a slash (request.go).
+//   - Headers that say who the visitor is are the edge's own (request.go).
+//   - No Content-Type is guessed, and the connection is closed after a request whose end is doubtful (writer.go).
+//
+// # Where to look
+//
+// pass.go has the way of one request, and outcome.go how it ended: Proxy.report is the one place that sees every
+// outcome. origin.go has the connections to an origin, watchdog.go the timeouts, and metrics.go the metrics.
+package site

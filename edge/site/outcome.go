@@ -1,0 +1,147 @@
+package site
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"suodi/control/lib/dial"
+	"suodi/edge/answer"
+)
+
+// Outcome is how a request that was passed to an origin has ended.
+type Outcome struct {
+	Domain    string
+	Method    string
+	Path      string // as it was sent, without the query
+	Referrer  string
+	UserAgent string
+
+	Result Result
+	// Status is what the visitor got, and OriginStatus what the origin answered; 0 if it did not. They also differ if a
+	// link has replaced a 404 or 410.
+	Status, OriginStatus int
+	ContentType          string // of the origin's answer
+}
+
+// Result says whether a request was answered, or why not. It is a label of metrics: changing one breaks compatibility.
+type Result string
+
+// The results of a request.
+const (
+	Answered    Result = "answered"     // by the origin, with any status
+	Unreachable Result = "unreachable"  // no connection, or no certificate that is accepted
+	Forbidden   Result = "forbidden"    // the origin has a private address that the edge's operator does not allow
+	Loop        Result = "loop"         // the origin leads back to an edge
+	Timeout     Result = "timeout"      // the origin was silent for too long
+	BadAnswer   Result = "bad_answer"   // the origin sent something else than HTTP, too many headers, or nothing
+	CutOff      Result = "cut_off"      // the origin did not send all of the body
+	Busy        Result = "busy"         // the edge has too many requests with origins
+	BadRequest  Result = "bad_request"  // the visitor's body was broken or incomplete
+	VisitorLeft Result = "visitor_left" // or was silent for too long
+)
+
+// statusLeft is what the access log says of a visitor who left before there was an answer, as nginx's does.
+const statusLeft = 499
+
+// outcomeOf returns what is known of an outcome before the request is passed.
+func outcomeOf(site *answer.Site, r *http.Request) Outcome {
+	path, _, _ := strings.Cut(withoutHost(r.RequestURI), "?")
+	return Outcome{Domain: site.Domain, Method: r.Method, Path: path, Referrer: r.Referer(), UserAgent: r.UserAgent()}
+}
+
+// resultOf returns the result of a transfer with a failure, and the status for the visitor if none has been sent.
+func resultOf(failure error) (result Result, status int) {
+	if failure == nil || errors.Is(failure, errReplaced) {
+		return Answered, 0
+	}
+	network, isNetwork := errors.AsType[net.Error](failure)
+	switch {
+	case errors.Is(failure, errBadBody):
+		return BadRequest, http.StatusBadRequest
+	case errors.Is(failure, errVisitorSilent):
+		return VisitorLeft, http.StatusRequestTimeout
+	case errors.Is(failure, context.Canceled):
+		return VisitorLeft, statusLeft
+	case errors.Is(failure, errBusy):
+		return Busy, http.StatusServiceUnavailable
+	case errors.Is(failure, errOriginSilent), isNetwork && network.Timeout():
+		return Timeout, http.StatusGatewayTimeout
+	case errors.Is(failure, errLoop):
+		return Loop, http.StatusBadGateway
+	case errors.Is(failure, dial.ErrForbidden):
+		return Forbidden, http.StatusBadGateway
+	case errors.Is(failure, errUnreachable):
+		return Unreachable, http.StatusBadGateway
+	case errors.Is(failure, errCutOff):
+		return CutOff, http.StatusBadGateway
+	}
+	return BadAnswer, http.StatusBadGateway
+}
+
+// report is the one place that sees the outcome of every passed request. It runs on the request's goroutine, after
+// the answer has been written, so what is added here must not wait.
+func (p *Proxy) report(t *transfer) {
+	outcome := &t.outcome
+	t.origin.metrics.count(outcome)
+	switch outcome.Result {
+	case Answered:
+		if outcome.OriginStatus < http.StatusInternalServerError { // the 502 of a loop comes back as an answer
+			t.origin.noteAnswer()
+		}
+	case BadRequest, VisitorLeft:
+	default:
+		p.noteTrouble(t.origin, outcome, t.failure)
+	}
+}
+
+// trouble is the last failure of an origin.
+type trouble struct {
+	text string
+	at   time.Time
+}
+
+const (
+	troubleLasts = 5 * time.Minute  // if no request follows
+	warnEvery    = 10 * time.Second // for each origin
+	maxReason    = 200              // characters; the errors about a malformed answer quote it
+)
+
+func (o *origin) noteAnswer() {
+	if o.trouble.Load() != nil {
+		o.trouble.Store(nil)
+	}
+}
+
+// noteTrouble keeps why a request has failed, and logs it now and then.
+func (p *Proxy) noteTrouble(o *origin, outcome *Outcome, failure error) {
+	reason := fmt.Sprintf("%.*s", maxReason, strings.ToValidUTF8(failure.Error(), "?"))
+	if outcome.Result == Forbidden {
+		reason = "it has a private address: add its network to the edge's private-origins setting"
+	}
+	now := time.Now()
+	o.trouble.Store(&trouble{text: "the origin of " + outcome.Domain + " fails: " + reason, at: now})
+	last := o.warned.Load()
+	if now.UnixNano()-last >= int64(warnEvery) && o.warned.CompareAndSwap(last, now.UnixNano()) {
+		p.config.Logger.Warn("cannot pass a request to an origin",
+			"domain", outcome.Domain, "origin", o.address.String(), "result", outcome.Result, "error", reason)
+	}
+}
+
+// Trouble says what is wrong with an origin whose last request has failed; it is empty if there is none.
+func (p *Proxy) Trouble() string {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	for _, domain := range slices.Sorted(maps.Keys(p.origins)) {
+		if last := p.origins[domain].trouble.Load(); last != nil && time.Since(last.at) < troubleLasts {
+			return last.text
+		}
+	}
+	return ""
+}

@@ -1,0 +1,199 @@
+package site
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httputil"
+	"strings"
+	"time"
+
+	"suodi/edge/answer"
+)
+
+// Visit is a request that package answer passes to an origin, as its door has it.
+type Visit interface {
+	// Response returns what package answer has said: the Passage, and the headers to add.
+	Response() *answer.Response
+	// IsLast reports whether the visitor's connection must be closed after the answer.
+	IsLast() bool
+	// AnswerMissing is called when the origin has answered 404 or 410 to a passage with IfMissing. If a link replaces
+	// that answer, it is dropped, and End must send the link's.
+	AnswerMissing() (status int, replaces bool)
+	// End is called once, at the end. If nothing is sent yet, it must send an answer with the status.
+	End(status int, isSent bool)
+}
+
+// streamTimeout is how long a stream of events or a WebSocket may be silent.
+const streamTimeout = time.Hour
+
+// Why a request gets no answer, or not all of it, beside the errors of connections.
+var (
+	errLoop     = errors.New("it leads back to the edge")
+	errBusy     = errors.New("too many requests are with origins")
+	errReplaced = errors.New("a link replaces the answer")
+	errBadBody  = errors.New("the visitor's body is broken")
+	errCutOff   = errors.New("it cut an answer off")
+)
+
+// transfer is one request on its way to an origin, and the answer on its way back.
+type transfer struct {
+	visit    Visit
+	passage  *answer.Passage
+	origin   *origin
+	writer   writer
+	watchdog watchdog
+	began    time.Time
+	isHTTP1  bool
+	outcome  Outcome
+	failure  error // nil: none so far
+}
+
+// Pass passes a request to its site's origin, and sends the answer. If that is cut off, Pass panics with
+// http.ErrAbortHandler: that is how net/http is told not to let it look complete.
+func (p *Proxy) Pass(w http.ResponseWriter, r *http.Request, visit Visit) {
+	ctx, cancel := context.WithCancelCause(r.Context())
+	defer cancel(nil)
+	passage := &visit.Response().Passage
+	t := &transfer{
+		visit:   visit,
+		passage: passage,
+		origin:  p.originOf(passage.Site),
+		began:   time.Now(),
+		isHTTP1: r.ProtoMajor == 1,
+		outcome: outcomeOf(passage.Site, r),
+	}
+	t.writer = writer{ResponseWriter: w, transfer: t}
+	t.watchdog.start(w, cancel, t.origin.timeout, p.config.VisitorTimeout)
+	open := p.open.Add(1)
+	isAborted := true
+	defer func() {
+		p.open.Add(-1)
+		t.end(ctx, isAborted)
+		p.report(t)
+	}()
+	switch {
+	case t.origin.hasLooped(r.Header):
+		t.failure = errLoop
+	case p.config.MaxOpen > 0 && open > int64(p.config.MaxOpen):
+		t.failure = errBusy
+	default:
+		p.stream(t, r.WithContext(ctx))
+	}
+	isAborted = false
+}
+
+// stream sends the request to the origin, and its answer to the visitor.
+func (p *Proxy) stream(t *transfer, r *http.Request) {
+	if r.ContentLength != 0 {
+		// An origin may answer while it still reads. HTTP/2 always allows that, and has no such switch.
+		_ = http.NewResponseController(t.writer.ResponseWriter).EnableFullDuplex()
+		t.writer.isUploading.Store(true)
+	}
+	proxy := httputil.ReverseProxy{
+		Rewrite:        t.rewrite,
+		Transport:      t.origin,
+		ModifyResponse: t.receive,
+		ErrorHandler:   func(_ http.ResponseWriter, _ *http.Request, err error) { t.failure = err },
+		BufferPool:     &p.buffers,
+		ErrorLog:       p.errorLog,
+	}
+	proxy.ServeHTTP(&t.writer, r)
+}
+
+// receive looks at the head of the origin's answer before it is sent on.
+func (t *transfer) receive(response *http.Response) error {
+	status := response.StatusCode
+	isTunnel := status == http.StatusSwitchingProtocols
+	if isTunnel && response.Request.Header.Get("Upgrade") == "" || !isTunnel && status < http.StatusOK {
+		return fmt.Errorf("it answered with status %d", status)
+	}
+	t.origin.metrics.seconds.Observe(time.Since(t.began).Seconds())
+	t.outcome.OriginStatus = status
+	t.outcome.ContentType = response.Header.Get("Content-Type")
+	t.outcome.Status = status
+	if isMissing := status == http.StatusNotFound || status == http.StatusGone; isMissing && t.passage.IfMissing {
+		if instead, replaces := t.visit.AnswerMissing(); replaces {
+			t.outcome.Status = instead
+			return errReplaced
+		}
+	}
+	addFields(response.Header, t.visit.Response().Fields)
+	if isTunnel || strings.HasPrefix(t.outcome.ContentType, "text/event-stream") {
+		t.watchdog.allowOrigin(streamTimeout)
+	}
+	if !isTunnel {
+		response.Body = &originBody{ReadCloser: response.Body, transfer: t}
+	}
+	return nil
+}
+
+// addFields adds the headers of the domain and its rules to an answer. They replace the origin's, except for lists
+// that the origin's pages depend on.
+func addFields(header http.Header, fields []answer.Field) {
+	for _, field := range fields {
+		switch field.Name {
+		case "Set-Cookie", "Vary", "Link":
+			header[field.Name] = append(header[field.Name], string(field.Value))
+		default:
+			header[field.Name] = []string{string(field.Value)}
+		}
+	}
+}
+
+// end completes the outcome, and has the door answer if the origin has not.
+func (t *transfer) end(ctx context.Context, isAborted bool) {
+	t.watchdog.stop()
+	if isAborted && t.failure == nil { // reading has not failed, so writing has
+		t.failure = context.Canceled
+	}
+	if t.failure != nil && ctx.Err() != nil && !errors.Is(t.failure, errReplaced) {
+		t.failure = context.Cause(ctx)
+	}
+	var status int
+	t.outcome.Result, status = resultOf(t.failure)
+	if !t.writer.isSent && !errors.Is(t.failure, errReplaced) {
+		t.outcome.Status = status
+	}
+	t.visit.End(t.outcome.Status, t.writer.isSent)
+}
+
+// visitorBody is the body of a request.
+type visitorBody struct {
+	io.ReadCloser
+	transfer *transfer
+}
+
+// Read implements io.Reader. It may be called after the transfer has ended.
+func (b *visitorBody) Read(p []byte) (int, error) {
+	watchdog := &b.transfer.watchdog
+	watchdog.awaitVisitor()
+	n, err := b.ReadCloser.Read(p)
+	watchdog.awaitOrigin()
+	switch {
+	case errors.Is(err, io.EOF):
+		b.transfer.writer.isUploading.Store(false)
+	case err != nil:
+		watchdog.cancel(errBadBody)
+	}
+	return n, err
+}
+
+// originBody is the body of an answer.
+type originBody struct {
+	io.ReadCloser
+	transfer *transfer
+}
+
+// Read implements io.Reader.
+func (b *originBody) Read(p []byte) (int, error) {
+	b.transfer.watchdog.awaitOrigin()
+	n, err := b.ReadCloser.Read(p)
+	b.transfer.watchdog.awaitVisitor()
+	if err != nil && !errors.Is(err, io.EOF) {
+		b.transfer.failure = fmt.Errorf("%w: %w", errCutOff, err)
+	}
+	return n, err
+}

@@ -1,0 +1,117 @@
+package site
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"slices"
+	"strings"
+
+	"suodi/control/protocol/feed/explain"
+)
+
+const headerLoop = "Cdn-Loop"
+
+// rewrite turns the visitor's request into the one for the origin. ReverseProxy has removed the headers that concern
+// only one connection.
+func (t *transfer) rewrite(r *httputil.ProxyRequest) {
+	out := r.Out
+	out.URL = targetAt(t.origin.address, r.In.RequestURI)
+	out.Host = t.passage.Host
+	out.Trailer = nil // a proxy in front checks only headers
+	if out.Body != nil {
+		out.Body = &visitorBody{ReadCloser: out.Body, transfer: t}
+	}
+	for name := range out.Header {
+		if isOurs(name) {
+			delete(out.Header, name)
+		}
+	}
+	// In a tunnel of another protocol, such as h2c, a visitor could send requests that no rule sees.
+	if upgrade := out.Header.Get("Upgrade"); upgrade != "" && !strings.EqualFold(upgrade, "websocket") {
+		out.Header.Del("Upgrade")
+		out.Header.Del("Connection")
+	}
+	scheme := "http"
+	if t.passage.Encrypted {
+		scheme = "https"
+	}
+	client := []string{t.passage.Client.String()}
+	out.Header["X-Forwarded-For"] = client
+	out.Header["X-Real-Ip"] = client
+	out.Header["X-Forwarded-Host"] = []string{t.passage.Host}
+	out.Header["X-Forwarded-Proto"] = []string{scheme}
+	out.Header[headerLoop] = append(slices.Clip(r.In.Header[headerLoop]), t.origin.loopMark)
+}
+
+// trustedHeaders are those beside X-Forwarded-… that origins take for the word of their proxy: about the visitor's
+// address and connection, about the path that was asked for, and about the proxy for their own requests.
+var trustedHeaders = []string{
+	"Forwarded", "Forwarded-For", "X-Forwarded", "X-Real-Ip", "X-Client-Ip", "Client-Ip", "True-Client-Ip",
+	"X-Cluster-Client-Ip", "Cf-Connecting-Ip", "Fastly-Client-Ip", "Front-End-Https", "X-Url-Scheme",
+	"X-Original-Url", "X-Rewrite-Url", "Proxy", explain.Header,
+}
+
+// isOurs reports whether only the edge may send a header with a canonical name. To CGI and its heirs an underscore is
+// the same as a hyphen.
+func isOurs(name string) bool {
+	if strings.Contains(name, "_") {
+		name = http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-"))
+	}
+	return strings.HasPrefix(name, "X-Forwarded-") || slices.Contains(trustedHeaders, name)
+}
+
+// hasLooped reports whether a request has been passed for this site before.
+func (o *origin) hasLooped(header http.Header) bool {
+	return slices.ContainsFunc(header[headerLoop], func(marks string) bool { return strings.Contains(marks, o.loopMark) })
+}
+
+// targetAt returns the URL at an origin that net/http writes as the request target that the visitor sent.
+func targetAt(origin *url.URL, target string) *url.URL {
+	path, query, hasQuery := strings.Cut(withoutHost(target), "?")
+	at := &url.URL{Scheme: origin.Scheme, Host: origin.Host, RawQuery: escape(query, isSpace), ForceQuery: hasQuery}
+	if !strings.HasPrefix(path, "//") {
+		at.Opaque = escape(path, isSpace)
+		return at
+	}
+	// An opaque path that begins like this would be written as a host. A raw one is kept if it has nothing to escape.
+	at.RawPath = escape(path, isOdd)
+	at.Path, _ = url.PathUnescape(at.RawPath) // the server has refused broken escapes
+	return at
+}
+
+// withoutHost returns the path and query of a request target, which may be in absolute form.
+func withoutHost(target string) string {
+	if strings.HasPrefix(target, "/") {
+		return target
+	}
+	_, rest, _ := strings.Cut(target, "://")
+	begin := strings.IndexAny(rest, "/?")
+	if begin < 0 {
+		return "/"
+	}
+	return "/" + strings.TrimPrefix(rest[begin:], "/")
+}
+
+// isSpace reports whether a byte would end the target in a request line. HTTP/2 lets visitors send one.
+func isSpace(c byte) bool { return c <= ' ' }
+
+// isOdd reports whether a byte makes net/url decode a path and encode it anew.
+func isOdd(c byte) bool { return c <= ' ' || c >= 0x7f || strings.IndexByte("\"#<>\\^`{|}", c) >= 0 }
+
+// escape percent-encodes some bytes of a text.
+func escape(text string, isEscaped func(byte) bool) string {
+	if !slices.ContainsFunc([]byte(text), isEscaped) {
+		return text
+	}
+	var escaped []byte
+	for _, c := range []byte(text) {
+		if isEscaped(c) {
+			escaped = fmt.Appendf(escaped, "%%%02X", c)
+		} else {
+			escaped = append(escaped, c)
+		}
+	}
+	return string(escaped)
+}
