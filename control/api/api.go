@@ -51,6 +51,8 @@ type Config struct {
 	Alive func() error
 	// Runner runs filters for forecasts; nil: on a host of this process.
 	Runner rollout.Runner
+	// ForecastPatience is the least time that each step of a forecast gets; 0: a few seconds.
+	ForecastPatience time.Duration
 	// WebhookAddresses allows webhooks at some addresses that are not public; nil: none.
 	WebhookAddresses func(netip.AddrPort) bool
 	// Details has the clicks one by one; default: a store that is only in memory.

@@ -65,6 +65,7 @@ func openWith(t testing.TB, config api.Config) *node {
 	}
 	config.Cluster, config.Gatherer, config.Debug = alone{}, registry, http.HandlerFunc(debug)
 	config.Keys, config.PasswordMemory = oneKey{sealing.NewKey()}, 64
+	config.ForecastPatience = time.Hour // With the race detector, on a busy machine, a forecast can take minutes.
 	config.Ready = func(context.Context) error { return nil }
 	admin := api.New(config)
 	var running sync.WaitGroup

@@ -1,6 +1,8 @@
 package filters
 
 import (
+	"time"
+
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/filters/rollout"
@@ -17,12 +19,20 @@ type Service struct {
 	stage *staging.Stage
 }
 
-// New returns the feature for one node. Without a runner, forecasts run filters on a host of this process.
-func New(core *endpoint.Core, runner rollout.Runner) *Service {
-	if runner == nil {
-		runner = rollout.HostRunner{}
+// Config configures a Service.
+type Config struct {
+	// Runner runs filters for forecasts; nil: on a host of this process.
+	Runner rollout.Runner
+	// Patience is the least time that each step of a forecast gets; 0: a few seconds.
+	Patience time.Duration
+}
+
+// New returns the feature for one node.
+func New(core *endpoint.Core, config Config) *Service {
+	if config.Runner == nil {
+		config.Runner = rollout.HostRunner{}
 	}
-	stage := &staging.Stage{Backend: core.Backend, Runner: runner}
+	stage := &staging.Stage{Backend: core.Backend, Runner: config.Runner, Patience: config.Patience}
 	assessor := &risk.Assessor{Stage: stage, Catalog: core.Catalog, Now: core.Now}
 	return &Service{Core: core, Guard: &Guard{Core: core, Assessor: assessor}, stage: stage}
 }

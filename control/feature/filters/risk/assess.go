@@ -48,7 +48,9 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 			aboutPlatforms = append(aboutPlatforms, lost.finding(""))
 		}
 	}
-	found, err := c.run(ctx)
+	limited, cancel := a.Stage.Within(ctx, runTimeout)
+	defer cancel()
+	found, err := c.run(limited)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -121,8 +123,6 @@ func crowdFor(r raftstore.Reader, change Change, recent []rollout.Sample, usual 
 
 // run gives the visits the versions that the filters read, and returns the findings.
 func (c *comparison) run(ctx context.Context) ([]Finding, error) {
-	ctx, cancel := context.WithTimeout(ctx, runTimeout)
-	defer cancel()
 	needs := c.before.needs | c.after.needs
 	if err := rollout.AddVersions(c.before.platforms, c.earlier.visits, needs); err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ func (s *Stage) CanForecast() bool { return len(s.answeringEdges()) > 0 }
 
 // StartForecast starts to run a candidate, and the version in force, over recent visits. Stop must be called.
 func (s *Stage) StartForecast(ctx context.Context, candidate *Candidate) *PendingForecast {
-	ctx, cancel := context.WithTimeout(ctx, forecastTimeout)
+	ctx, cancel := s.Within(ctx, forecastTimeout)
 	pending := &PendingForecast{cancel: cancel, done: make(chan struct{})}
 	go func() {
 		defer close(pending.done)

@@ -22,7 +22,7 @@ const (
 
 // Recent returns recent visits: those of the first edge, and of others if these are few.
 func (s *Stage) Recent(ctx context.Context) ([]rollout.Sample, error) {
-	ctx, cancel := context.WithTimeout(ctx, samplingTimeout)
+	ctx, cancel := s.Within(ctx, samplingTimeout)
 	defer cancel()
 	var visits []rollout.Sample
 	var lastErr error
@@ -56,7 +56,7 @@ func distinct(edges []feed.Edge) []feed.Edge {
 }
 
 func (s *Stage) sampleOf(ctx context.Context, edge string, count int) ([]rollout.Sample, error) {
-	ctx, cancel := context.WithTimeout(ctx, edgeTimeout)
+	ctx, cancel := s.Within(ctx, edgeTimeout)
 	defer cancel()
 	question := &feedpb.Ask{Ask: &feedpb.Ask_Sample{Sample: &feedpb.SampleVisits{Count: uint32(count)}}}
 	answer, err := s.Backend.Ask(ctx, edge, question)

@@ -35,9 +35,16 @@ const edgeTimeout = time.Second
 type Stage struct {
 	Backend Backend
 	Runner  rollout.Runner
+	// Patience is the least time that each step of a forecast gets; 0: its usual few seconds.
+	Patience time.Duration
 
 	// Sets has the lists that filters were last tried with.
 	Sets namedlist.Cache
+}
+
+// Within returns a context for a step of a forecast, which ends after the time that the step usually gets.
+func (s *Stage) Within(ctx context.Context, usual time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, max(usual, s.Patience))
 }
 
 // latest returns what a function finds in the latest state.

@@ -124,7 +124,7 @@ func (s *Stage) unknownEverywhere(ctx context.Context, facts abi.Facts) abi.Fact
 	if facts == 0 || len(edges) == 0 {
 		return 0
 	}
-	ctx, cancel := context.WithTimeout(ctx, edgeTimeout)
+	ctx, cancel := s.Within(ctx, edgeTimeout)
 	defer cancel()
 	for _, edge := range edges[:min(len(edges), askedEdges)] {
 		question := &feedpb.Ask{Ask: &feedpb.Ask_Explain{Explain: &feedpb.ExplainVisit{}}}
