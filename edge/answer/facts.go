@@ -30,6 +30,7 @@ func (v *visit) gather(need abi.Facts) {
 	if need&abi.FactLink != 0 {
 		facts.Facts |= abi.FactLink
 		facts.Allow, facts.Guard = abi.Set{}, abi.Set{}
+		facts.NoLink = v.vacancy != vacancyNone
 		if hasSets {
 			facts.Allow, facts.Guard = abi.Set(v.record.Allow()), abi.Set(v.record.Guard())
 		}

@@ -161,9 +161,9 @@ func (v *Visit) text(a *Ask, room []byte) (text []byte) {
 	case a.text != nil:
 		text = a.text(v)
 	case a.From == "value":
-		return decoded(queryValue(v.Query, a.Name), room, true)
+		return decoded(queryValue(v.Query, a.Name), room[:min(MaxAsked, len(room))], true)
 	case a.From == "path":
-		return decoded(v.Path, room, false)
+		return decoded(v.Path, room[:min(MaxAsked, len(room))], false)
 	case v.More == nil:
 		return nil
 	case a.From == "header":
@@ -204,10 +204,10 @@ func queryValue(query []byte, name string) []byte {
 	return nil
 }
 
-// decoded writes a percent-decoded text into room; in a query a plus is a space.
+// decoded writes a percent-decoded text into room, as far as it fits; in a query a plus is a space.
 func decoded(text, room []byte, query bool) []byte {
 	n := 0
-	for i := 0; i < len(text) && n < min(MaxAsked, len(room)); i, n = i+1, n+1 {
+	for i := 0; i < len(text) && n < len(room); i, n = i+1, n+1 {
 		room[n] = text[i]
 		switch {
 		case text[i] == '%' && i+2 < len(text) && isHex(text[i+1]) && isHex(text[i+2]):

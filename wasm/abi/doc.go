@@ -65,7 +65,8 @@
 //	   244    4 browser vers.  the same
 //	   248    4 browser family the same: the browser's name, whatever the device
 //	   252    1 minute         u8, 0 … 59, in the domain's zone
-//	   253    3 reserved       0
+//	   253    1 no link        u8, 1 if the path has no link; part of the fact link
+//	   254    2 reserved       0
 //	   256      string area
 //
 // A string whose fact is absent has offset 0 and length 0. Strings are bytes

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 )
 
@@ -77,6 +78,14 @@ func (c Counted) Rate() float64 { return float64(c.Limit) / float64(c.Seconds) }
 // AllPaths says in a manifest that the filter also sees visits to paths where no link is.
 const AllPaths = "all"
 
+// PatternLimit returns how many patterns a manifest may have that says so about paths.
+func PatternLimit(paths string) int {
+	if paths == AllPaths {
+		return MaxSitePatterns
+	}
+	return MaxPatterns
+}
+
 // MaxCounts is how many counts a filter may have.
 const MaxCounts = 32
 
@@ -144,11 +153,11 @@ func (m Manifest) validate() error {
 			return errors.New("manifest: counts: an exact count needs \"limit\" and at least 60 \"seconds\", and cannot have \"by\"")
 		}
 	}
-	if len(m.Patterns) > MaxPatterns {
-		return fmt.Errorf("manifest: %d patterns; the limit is %d", len(m.Patterns), MaxPatterns)
+	if limit := PatternLimit(m.Paths); len(m.Patterns) > limit {
+		return fmt.Errorf("manifest: %d patterns; the limit is %d", len(m.Patterns), limit)
 	}
 	for i := range m.Patterns {
-		if err := m.Patterns[i].compile(); err != nil {
+		if err := m.Patterns[i].prepare(); err != nil {
 			return fmt.Errorf("manifest: patterns: %w", err)
 		}
 	}
@@ -216,7 +225,19 @@ func (m Manifest) Novelties() []string {
 	if m.Paths != "" {
 		novelties = append(novelties, "paths")
 	}
+	if slices.ContainsFunc(m.Patterns, func(p Pattern) bool { return p.Of == OfQuery }) {
+		novelties = append(novelties, "groups of the query")
+	}
 	return novelties
+}
+
+// Summary returns the manifest without the patterns of a site, which may be thousands, and which only hosts need. It
+// needs the same facts.
+func (m Manifest) Summary() Manifest {
+	if len(m.Patterns) > MaxPatterns {
+		m.Needs, m.Patterns = m.Facts().Names(), nil
+	}
+	return m
 }
 
 // Facts returns the facts the filter needs.
@@ -229,9 +250,7 @@ func (m Manifest) Facts() Facts {
 		facts |= ask.fact
 	}
 	for _, p := range m.Patterns {
-		if of, err := ParseAsk(p.Of); err == nil {
-			facts |= of.fact
-		}
+		facts |= p.fact()
 	}
 	for _, c := range m.Counts {
 		if c.By != "" {

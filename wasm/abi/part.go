@@ -5,31 +5,51 @@ import (
 	"fmt"
 	"regexp"
 	"regexp/syntax"
+	"strconv"
+	"sync"
 )
 
 const (
-	// MaxPatterns is how many patterns templates can name, and maxPattern the size of one, in steps of its
-	// program, about: it runs outside of the filter's fuel.
-	MaxPatterns = 10
-	maxPattern  = 2000
+	// MaxPatterns is how many patterns templates can name, and MaxSitePatterns the same in a filter that sees all
+	// paths, where a rule may take groups from the path and from the query.
+	MaxPatterns     = 10
+	MaxSitePatterns = 10_000
+	// maxPattern is the size of one, in steps of its program, about: it runs outside of the filter's fuel.
+	maxPattern = 2000
 )
 
+// OfQuery is Pattern.Of for the whole query, as it was sent.
+const OfQuery = "query"
+
 // Pattern is an expression whose groups a template has, as {group.PATTERN.GROUP}: the pattern's place in the
-// manifest, from 0, and the group's number, from 1.
+// manifest, from 0, and the group's number, from 1 to 9.
 type Pattern struct {
-	Of      string `json:"of"`                // the text, as Ask writes it; it is matched as it was sent
+	Of      string `json:"of"`                // the text, as Ask writes it, or OfQuery; it is matched as it was sent
 	Matches string `json:"matches"`           // in RE2 syntax
 	Decoded bool   `json:"decoded,omitempty"` // it is matched after decoding, as Ask's answers are
 
-	of         Ask
-	expression *regexp.Regexp
+	ready *readyPattern
 }
 
-func (p *Pattern) compile() (err error) {
-	if p.of, err = ParseAsk(p.Of); err != nil {
-		return err
+// readyPattern is a pattern that has been checked. Of a site's thousands, only those that visits match are compiled.
+type readyPattern struct {
+	of         Ask
+	compile    sync.Once
+	expression *regexp.Regexp // guarded by compile
+}
+
+// Check returns why hosts would refuse the pattern, or nil.
+func (p Pattern) Check() error { return p.prepare() }
+
+func (p *Pattern) prepare() error {
+	of := Ask{From: OfQuery, source: &source{fact: FactQuery}}
+	if p.Of != OfQuery {
+		var err error
+		if of, err = ParseAsk(p.Of); err != nil {
+			return err
+		}
 	}
-	if !p.of.MayLeave() {
+	if !of.MayLeave() {
 		return fmt.Errorf("%q cannot be sent to other sites", p.Of)
 	}
 	tree, err := syntax.Parse(p.Matches, syntax.Perl)
@@ -39,8 +59,8 @@ func (p *Pattern) compile() (err error) {
 	if steps(tree) > maxPattern {
 		return fmt.Errorf("%.100q is too large; use fewer repetitions", p.Matches)
 	}
-	p.expression, err = regexp.Compile(p.Matches)
-	return err
+	p.ready = &readyPattern{of: of}
+	return nil
 }
 
 // steps returns about how many steps the program of an expression has, more than maxPattern if there are more.
@@ -62,60 +82,121 @@ func steps(e *syntax.Regexp) (n int) {
 // proxy, cannot be sent to other sites.
 func (a Ask) MayLeave() bool { return a.From != "header" && a.From != "cookie" }
 
-// group returns what a group matched, percent-encoded as in a path; nil for nothing.
-func (p *Pattern) group(v *Visit, number int) []byte {
-	if p.expression == nil && p.compile() != nil {
-		return nil
+// fact returns the fact that the pattern reads.
+func (p *Pattern) fact() Facts {
+	if p.Of == OfQuery {
+		return FactQuery
 	}
-	var text []byte
-	switch {
-	case p.Decoded:
-		text = v.text(&p.of, make([]byte, MaxAsked))
-	case p.of.From == "path":
-		text = v.Path
-	case p.of.From == "value":
-		text = queryValue(v.Query, p.of.Name)
-	default:
-		text = v.text(&p.of, nil)
+	if of, err := ParseAsk(p.Of); err == nil {
+		return of.fact
 	}
-	found := p.expression.FindSubmatch(text)
-	switch {
-	case number >= len(found):
-		return nil
-	case p.Decoded:
-		return bytes.ReplaceAll(found[number], []byte("%"), []byte("%25"))
-	case p.of.From == "value":
-		return bytes.ReplaceAll(found[number], []byte("+"), []byte("%20"))
-	}
-	return found[number]
+	return 0
 }
 
-// partName matches placeholders of parts: path.2, path.2- and group.0.1.
-var partName = regexp.MustCompile(`^(?:path\.([1-9])(-?)|group\.([0-9])\.([1-9]))$`)
+// match is the groups of a pattern in one visit. A URL may have several of them.
+type match struct {
+	of     *Pattern
+	groups [][]byte
+}
+
+// match returns the pattern's groups; none if it does not match.
+func (p *Pattern) match(v *Visit) match {
+	if p.ready == nil && p.prepare() != nil {
+		return match{of: p}
+	}
+	p.ready.compile.Do(func() { p.ready.expression = regexp.MustCompile(p.Matches) }) // What can be parsed compiles.
+	text := p.text(v)
+	groups := p.ready.expression.FindSubmatch(text)
+	if groups == nil && p.Decoded && len(text) > MaxAsked { // The filter has seen only so much of it.
+		groups = p.ready.expression.FindSubmatch(text[:MaxAsked])
+	}
+	return match{of: p, groups: groups}
+}
+
+// group returns what a group matched, percent-encoded as in a path; nil for nothing.
+func (m *match) group(number int) []byte {
+	switch {
+	case number >= len(m.groups):
+		return nil
+	case m.of.Decoded:
+		return bytes.ReplaceAll(m.groups[number], []byte("%"), []byte("%25"))
+	case m.of.ready.of.From == "value":
+		return bytes.ReplaceAll(m.groups[number], []byte("+"), []byte("%20"))
+	}
+	return m.groups[number]
+}
+
+// text returns the whole text that the pattern is for.
+func (p *Pattern) text(v *Visit) []byte {
+	of := &p.ready.of
+	var text []byte
+	switch of.From {
+	case "path":
+		text = v.Path
+	case "value":
+		text = queryValue(v.Query, of.Name)
+	case OfQuery:
+		return v.Query
+	default:
+		return v.text(of, nil)
+	}
+	if p.Decoded {
+		return decoded(text, make([]byte, len(text)), of.From == "value")
+	}
+	return text
+}
 
 // IsPart reports whether a placeholder is a part of the path.
-func IsPart(name string) bool { return partName.MatchString(name) && name[0] == 'p' }
+func IsPart(name string) bool {
+	_, _, isPart := pathPart([]byte(name))
+	return isPart
+}
 
-// part returns the part of the visit that a placeholder names.
-func (v *Visit) part(name []byte) (value []byte, ok bool) {
-	found := partName.FindSubmatch(name)
-	switch {
-	case found == nil:
-		return nil, false
-	case found[1] == nil:
-		if at := int(found[3][0] - '0'); at < len(v.Patterns) {
-			value = v.Patterns[at].group(v, int(found[4][0]-'0'))
+// pathPart reads a placeholder such as path.2, or path.2- for what follows that part too.
+func pathPart(name []byte) (number int, withRest, isPart bool) {
+	name, withRest = bytes.CutSuffix(name, []byte("-"))
+	digit, isPart := bytes.CutPrefix(name, []byte("path."))
+	if !isPart || !isOneToNine(digit) {
+		return 0, false, false
+	}
+	return int(digit[0] - '0'), withRest, true
+}
+
+// groupPart reads a placeholder such as group.0.1.
+func groupPart(name []byte) (pattern, group int, isGroup bool) {
+	numbers, isGroup := bytes.CutPrefix(name, []byte("group."))
+	place, digit, _ := bytes.Cut(numbers, []byte("."))
+	if !isGroup || !isOneToNine(digit) {
+		return 0, 0, false
+	}
+	at, err := strconv.ParseUint(string(place), 10, 16)
+	return int(at), int(digit[0] - '0'), err == nil
+}
+
+func isOneToNine(text []byte) bool { return len(text) == 1 && text[0] >= '1' && text[0] <= '9' }
+
+// part returns the part of the visit that a placeholder names. One that is taken from the query may be several
+// parameters. The last match is kept for the next placeholder.
+func (v *Visit) part(name []byte, last *match) (value []byte, isQuery, ok bool) {
+	if at, number, isGroup := groupPart(name); isGroup {
+		if at >= len(v.Patterns) {
+			return nil, false, true
 		}
-		return value, true
-	case v.Facts&FactPath == 0:
-		return nil, true
+		if last.of != &v.Patterns[at] {
+			*last = v.Patterns[at].match(v)
+		}
+		return last.group(number), last.of.Of == OfQuery, true
+	}
+	number, withRest, isPart := pathPart(name)
+	if !isPart || v.Facts&FactPath == 0 {
+		return nil, false, isPart
 	}
 	rest := bytes.TrimPrefix(v.Path, []byte("/"))
-	for range found[1][0] - '1' {
+	for range number - 1 {
 		_, rest, _ = bytes.Cut(rest, []byte("/"))
 	}
-	if len(found[2]) == 0 {
+	if !withRest {
 		rest, _, _ = bytes.Cut(rest, []byte("/"))
 	}
-	return rest, true
+	return rest, false, true
 }

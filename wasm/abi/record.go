@@ -52,6 +52,7 @@ const (
 	OffBrowserVersion = 244
 	OffBrowserFamily  = 248
 	OffMinute         = 252
+	OffNoLink         = 253
 )
 
 // ErrTooLarge says that a visit does not fit its buffer.
@@ -119,6 +120,9 @@ func (v *Visit) Encode(buf []byte, needs Facts, params []byte) (int, error) {
 	if facts&FactLink != 0 {
 		putSet(head[OffAllow:], &v.Allow)
 		putSet(head[OffGuard:], &v.Guard)
+		if v.NoLink {
+			head[OffNoLink] = 1
+		}
 	}
 	if facts&FactVersions != 0 {
 		le.PutUint16(head[OffOSMajor:], v.OSMajor)
@@ -269,6 +273,7 @@ func (v *Visit) Decode(record []byte) (params []byte, err error) {
 		BrowserMajor: le.Uint16(record[OffBrowserMajor:]),
 		Device:       Device(record[OffDevice]),
 		Bot:          record[OffBot] != 0,
+		NoLink:       record[OffNoLink] != 0,
 		Weekday:      record[OffWeekday],
 		Hour:         record[OffHour],
 		Minute:       record[OffMinute],

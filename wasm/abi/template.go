@@ -124,6 +124,7 @@ type expansion struct {
 	last    byte // the template's last byte
 	bare    bool // the URL ends in ? or &, and the query that was to follow is empty
 	full    bool
+	match   match
 }
 
 func (e *expansion) put(b byte) {
@@ -173,10 +174,13 @@ func (e *expansion) placeholder(name []byte, v *Visit, params []byte) error {
 		return nil
 	}
 	if len(name) > 5 && (name[4] == '.' || name[5] == '.') {
-		if value, ok := v.part(name); ok {
-			if keep := "%/!$&'()*+,;=:@"; !e.query {
-				e.encode(value, keep)
-			} else {
+		if value, isQuery, ok := v.part(name, &e.match); ok {
+			switch {
+			case !e.query:
+				e.encode(value, "%/!$&'()*+,;=:@")
+			case isQuery:
+				e.encode(value, "%/?!$&'()*+,;=:@")
+			default:
 				e.encode(value, "%") // it is encoded already
 			}
 			e.last = 0

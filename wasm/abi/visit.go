@@ -140,6 +140,7 @@ type Visit struct {
 	IP           [16]byte
 	Platforms    Set
 	Allow, Guard Set
+	NoLink       bool // the path has no link, so that only filters for AllPaths see the visit; part of FactLink
 
 	Browser       []byte
 	Region        []byte

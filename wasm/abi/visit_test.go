@@ -103,11 +103,13 @@ func TestDecodeIsInverseOfEncode(t *testing.T) {
 // its buffer.
 func TestEncodeOnlyWhatIsNeeded(t *testing.T) {
 	t.Parallel()
+	full := fullVisit()
+	full.NoLink = true
 	for i, name := range abi.KnownFacts.Names() {
 		t.Run(name, func(t *testing.T) {
 			fact := abi.Facts(1) << i
 			var got abi.Visit
-			if _, err := got.Decode(encode(t, fullVisit(), fact, "")); err != nil {
+			if _, err := got.Decode(encode(t, full, fact, "")); err != nil {
 				t.Fatal(err)
 			}
 			if got.Facts != fact {
@@ -117,10 +119,10 @@ func TestEncodeOnlyWhatIsNeeded(t *testing.T) {
 				t.Error("the fact is not there")
 			}
 			var none abi.Visit
-			if _, err := none.Decode(encode(t, fullVisit(), abi.KnownFacts&^fact, "")); err != nil {
+			if _, err := none.Decode(encode(t, full, abi.KnownFacts&^fact, "")); err != nil {
 				t.Fatal(err)
 			}
-			whole, a, b := reflect.ValueOf(*fullVisit()), reflect.ValueOf(got), reflect.ValueOf(none)
+			whole, a, b := reflect.ValueOf(*full), reflect.ValueOf(got), reflect.ValueOf(none)
 			for f := 1; f < whole.NumField(); f++ { // each field belongs to exactly one fact
 				if name := whole.Type().Field(f).Name; name == "BotReason" || name == "More" || name == "Counts" || name == "Patterns" { // which filters do not get
 					continue

@@ -29,7 +29,7 @@ type Cost struct {
 // Costs returns the cost of each function of a module that has code, so that a compiler which knows how often its
 // loops run can work out the worst case. If the module is not valid, the error is an *Error.
 func Costs(module []byte) ([]Cost, error) {
-	m, err := decode(module, Limits{}.withDefaults())
+	m, err := decode(module, Options{Compiled: true}.WithDefaults().Limits)
 	if err != nil {
 		return nil, err
 	}

@@ -50,12 +50,18 @@ type Options struct {
 	GoFuel        int64
 	GoInitialFuel int64
 	// Compiled says that a module with a claim comes from our rule compiler, whose units of fuel are known to be
-	// short. It gets what it claims if that is more than Fuel.
+	// short. It gets what it claims if that is more than Fuel, and its manifest may be MaxCompiledManifest long.
 	Compiled bool
 }
 
+// MaxCompiledManifest is the largest manifest of a compiled rule set, in bytes: that of a site lists its patterns.
+const MaxCompiledManifest = 1 << 20
+
 // WithDefaults returns the options with defaults in place of zeros.
 func (o Options) WithDefaults() Options {
+	if o.Compiled {
+		o.Limits.Manifest = max(o.Limits.Manifest, MaxCompiledManifest)
+	}
 	o.Limits = o.Limits.withDefaults()
 	o.Fuel = orDefault(o.Fuel, 300_000)
 	o.InitialFuel = orDefault(o.InitialFuel, 4_000_000)

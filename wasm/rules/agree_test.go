@@ -145,6 +145,7 @@ func activation(v *abi.Visit) map[string]any {
 	put(abi.FactPlatforms, "visit.device", []string{"unknown", "mobile", "tablet", "desktop"}[v.Device], "unknown")
 	put(abi.FactPlatforms, "visit.bot", v.Bot, false)
 	put(abi.FactLink, "link.allow", platformSet{v.Allow}, platformSet{})
+	put(abi.FactLink, "link.missing", v.NoLink, false)
 	put(abi.FactLink, "link.guard", platformSet{v.Guard}, platformSet{})
 	put(abi.FactVersions, "visit.os_major", int64(v.OSMajor), int64(0))
 	put(abi.FactVersions, "visit.browser_major", int64(v.BrowserMajor), int64(0))

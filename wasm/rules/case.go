@@ -54,6 +54,10 @@ func (r *reader) test(n *yaml.Node) Case {
 			r.mapping(n, "link", map[string]field{
 				"allow": r.ids(&c, "allow", func(v *abi.Visit, number uint8) { v.Allow.Add(number) }),
 				"guard": r.ids(&c, "guard", func(v *abi.Visit, number uint8) { v.Guard.Add(number) }),
+				"missing": func(n *yaml.Node) {
+					isMissing := r.boolean(n, "missing")
+					c.facts = append(c.facts, func(v *abi.Visit) { v.NoLink = isMissing })
+				},
 				"tags": func(n *yaml.Node) {
 					tags := []byte{'\n'}
 					r.list(n, "tags", 256, func(item *yaml.Node) { tags = append(tags, r.text(item, "tags", MaxName)+"\n"...) })

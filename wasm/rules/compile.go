@@ -46,8 +46,15 @@ type Module struct {
 // of it; an edge takes about a second to compile all of it.
 const maxBody = 160 << 10
 
-// maxManifest is the largest manifest that a host admits, in bytes.
-const maxManifest = 64 << 10
+// maxModule is the largest module, with a page to spare for the memory that it has besides its data.
+const maxModule = 4<<20 - pageSize
+
+// maxManifest is the largest manifest that any host admits, in bytes. That of a site's rules is as large without its
+// patterns as maxSiteManifest, which the cluster stores in one piece.
+const (
+	maxManifest     = 64 << 10
+	maxSiteManifest = 256 << 10
+)
 
 // Compile type-checks the conditions of rs and compiles it to a filter. Platform
 // ids become the numbers that platforms gives them. The ids in the tests of rs
@@ -114,11 +121,17 @@ func (g *generator) rules(rs *RuleSet) error {
 	if err != nil {
 		return err
 	}
+	g.paths = rs.Paths
+	g.planIndex(rs, conditions)
 	var trees []ast.Expr
-	for _, c := range conditions {
-		if c.tree != nil {
-			trees = append(trees, c.tree)
+	for i, c := range conditions {
+		if c.tree == nil || g.index.has(i+1) {
+			continue
 		}
+		if len(trees) == MaxRules {
+			return c.errorAt(0, "at most %d rules can do more than test visit.path, visit.query and visit.host with matches, startsWith or ==, joined by &&; move some into another rule set", MaxRules)
+		}
+		trees = append(trees, c.tree)
 	}
 	g.planSearches(trees)
 	var errs []*Error
@@ -152,14 +165,16 @@ func (g *generator) finish(rs *RuleSet) (*Module, error) {
 		m.Manifest.Paths = abi.AllPaths
 	}
 	for i := range rs.Rules {
-		m.Manifest.Rules = append(m.Manifest.Rules, rs.Rules[i].title())
+		m.Manifest.Rules = append(m.Manifest.Rules, rs.titleOf(i))
 	}
 	var err error
-	if g.module.custom, err = json.Marshal(m.Manifest); err != nil {
-		return nil, fmt.Errorf("compile: %w", err)
+	if g.module.custom, err = encodeManifest(rs, m.Manifest); err != nil {
+		return nil, err
 	}
-	if len(g.module.custom) > maxManifest {
-		return nil, rs.source.errorAt(place{1, 1}, "names, reasons and params are %d bytes long in total; the limit is %d", len(g.module.custom), maxManifest)
+	if g.index != nil {
+		if err := g.finishIndex(rs); err != nil {
+			return nil, err
+		}
 	}
 	g.decide(abi.NewVerdict(abi.Pass, 0), 0)
 	worst, err := g.worstCase()
@@ -179,8 +194,32 @@ func (g *generator) finish(rs *RuleSet) (*Module, error) {
 		g.module.claim = min(m.Fuel, meter.MaxClaim)
 	}
 	m.Wasm = g.module.encode()
+	if len(m.Wasm) > maxModule {
+		return nil, rs.source.errorAt(place{1, 1}, "the rules compile to %d bytes of code; the limit is %d", len(m.Wasm), maxModule)
+	}
 	m.Warnings = Errors(limited(Errors(errors.Join(g.warnings...))))
 	return m, nil
+}
+
+// encodeManifest returns a manifest as modules have it, unless it is too large.
+func encodeManifest(rs *RuleSet, manifest abi.Manifest) ([]byte, error) {
+	within := func(manifest abi.Manifest, limit int) ([]byte, error) {
+		encoded, err := json.Marshal(manifest)
+		if err != nil {
+			return nil, fmt.Errorf("compile: %w", err)
+		}
+		if len(encoded) > limit {
+			return nil, rs.source.errorAt(place{1, 1}, "names, reasons and params are %d bytes long in total; the limit is %d", len(encoded), limit)
+		}
+		return encoded, nil
+	}
+	if rs.Paths != abi.AllPaths {
+		return within(manifest, maxManifest)
+	}
+	if _, err := within(manifest.Summary(), maxSiteManifest); err != nil {
+		return nil, err
+	}
+	return within(manifest, meter.MaxCompiledManifest)
 }
 
 // limited joins at most maxErrors different errors.

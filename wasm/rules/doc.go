@@ -40,7 +40,7 @@
 //	    a.intersects(b), a.intersects(["wechat", …]), "wechat" in a, size(a), ==, !=
 //	visit.platform, visit.os                     one platform: ==, !=, in [ids]
 //	visit.device                                 "mobile", "tablet", "desktop", "unknown": same
-//	visit.bot                                    bool
+//	visit.bot, link.missing                      bool
 //	visit.app_version, os_version, browser_version
 //	                                             == != < <= > >= in, with literals, by as many parts as those have
 //	visit.hour, minute, weekday, date, time, hash, os_major, browser_major
@@ -98,6 +98,8 @@
 //	              offset, i32; patterns: deterministic automata over bytes;
 //	              long lists of texts: hash tables; the texts of all contains
 //	              over one string: an automaton of package parts
+//
+// In a rule set for all paths, rules that only test the address are data in these tables: see index.go.
 //
 // A module that may need more than the usual fuel claims its worst case: see fuel.go.
 //

@@ -104,6 +104,7 @@ func (g *generator) factValue(e ast.Expr) (value, error) {
 		f = &app
 	}
 	g.needs |= f.need
+	g.depends = g.depends || f.name == "link.missing"
 	v := value{kind: f.kind, expr: e, fact: f, agent: f.name == "visit.user_agent", browser: f.name == "visit.browser"}
 	v.browser = v.browser || f.name == "visit.browser_family"
 	v.given = v.isText()

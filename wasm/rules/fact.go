@@ -61,6 +61,7 @@ var facts = []fact{
 	{name: "visit.bot", kind: boolean, need: abi.FactPlatforms, off: abi.OffBot, load: opI32Load8},
 	{name: "link.allow", kind: set, need: abi.FactLink, off: abi.OffAllow},
 	{name: "link.guard", kind: set, need: abi.FactLink, off: abi.OffGuard},
+	{name: "link.missing", kind: boolean, need: abi.FactLink, off: abi.OffNoLink, load: opI32Load8},
 	{name: "visit.os_major", kind: integer, need: abi.FactVersions, off: abi.OffOSMajor, load: opI64Load16},
 	{name: "visit.browser_major", kind: integer, need: abi.FactVersions, off: abi.OffBrowserMajor, load: opI64Load16},
 	{name: "visit.browser", kind: text, need: abi.FactVersions, off: abi.OffBrowser, load: opI32Load},

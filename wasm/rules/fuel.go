@@ -161,6 +161,7 @@ type worstCase struct {
 	prices prices
 	calls  []helperCall
 	counts []abi.Counted
+	index  *index
 	// own is what a call costs without the helpers.
 	own int64
 }
@@ -170,7 +171,7 @@ func (g *generator) worstCase() (*worstCase, error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile: %w", err)
 	}
-	w := &worstCase{prices: prices{}, calls: g.calls, counts: g.counts}
+	w := &worstCase{prices: prices{}, calls: g.calls, counts: g.counts, index: g.index}
 	isHelper := map[uint32]bool{}
 	for h, index := range g.helpers {
 		w.prices[h] = costs[index]
@@ -187,10 +188,11 @@ func (g *generator) worstCase() (*worstCase, error) {
 // upTo returns the most that a visit can cost until a rule has been tried. Each rule that has it counted makes the
 // host call the filter anew.
 func (w *worstCase) upTo(lastRule int) int64 {
-	sum := w.own + w.prices.worstPass(w.calls, lastRule)
+	always := w.own + w.prices.worstPick(w.index, lastRule)
+	sum := always + w.prices.worstPass(w.calls, lastRule)
 	for _, count := range w.counts {
 		if count.Rule <= lastRule {
-			sum += w.own + w.prices.worstPass(w.calls, count.Rule)
+			sum += always + w.prices.worstPass(w.calls, count.Rule)
 		}
 	}
 	return sum

@@ -33,6 +33,8 @@ type generator struct {
 	codes    map[string]abi.Reason // for the manifest
 	answers  []abi.Answer          // likewise
 	searches searches
+	index    *index            // nil: all rules are code
+	paths    string            // as the rule set says
 	computed map[string]uint32 // the locals of values that are computed once, by their names
 	calls    []helperCall      // in the order of the rules
 	// tableRoom and searchRoom are the bytes left for tables: those of searches have their own.
@@ -100,8 +102,12 @@ func (g *generator) rule(rs *RuleSet, index int, c *checked) error {
 		t.used = 0
 	}
 	g.lint(rs, rule, c)
+	g.matched = nil
+	if g.index.has(g.ruleNumber) {
+		return g.indexRule(rule)
+	}
 	before := g.needs
-	g.needs, g.depends, g.matched = 0, false, nil
+	g.needs, g.depends = 0, false
 	when, err := g.truth(c.tree)
 	if g.depends {
 		g.reads = append(g.reads, abi.AllFacts)
@@ -252,13 +258,21 @@ func (g *generator) noteFailure(body *code) {
 // decide appends code that leaves the verdict on the stack, or the rule's number when
 // suodi_rule called.
 func (g *generator) decide(verdict abi.Verdict, number int) {
+	var constantVerdict, constantNumber code
+	constantVerdict.i64(int64(verdict))
+	constantNumber.i64(int64(number))
+	g.decideBy(constantVerdict, constantNumber)
+}
+
+// decideBy is decide for a verdict and a number that code leaves on the stack.
+func (g *generator) decideBy(verdict, number code) {
 	body := &g.filter.body
-	body.i64(int64(verdict))
+	body.add(verdict)
 	if g.fallible {
 		body.get(g.erred)
 		body.op(opI64Extend, opI64Or)
 	}
-	body.i64(int64(number))
+	body.add(number)
 	body.get(0) // the visit's length
 	body.i32(0)
 	body.op(opI32GeS, opSelect)
@@ -317,8 +331,14 @@ func (g *generator) addTable(content []byte, room *int) (address uint32, fits bo
 		return 0, false
 	}
 	*room -= len(content)
-	at := tableAddress + uint32(len(g.module.tables))
-	g.module.tables = append(g.module.tables, content...)
+	at := g.appendTable(content)
 	g.tables[string(content)] = at
 	return at, true
+}
+
+// appendTable adds a table that is shared with no other, and returns its address.
+func (g *generator) appendTable(content []byte) (address uint32) {
+	address = tableAddress + uint32(len(g.module.tables))
+	g.module.tables = append(g.module.tables, content...)
+	return address
 }

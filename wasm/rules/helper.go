@@ -45,6 +45,9 @@ const (
 	helperHost   // (url) i32: its host
 	helperListed // (a, table) i32: is a one of the texts in a table of listed?
 	helperDate   // (days i64) i64: year*10000 + month*100 + day
+
+	helperPick  // (record, node, path, decoded path) i32: the first rule of the index that holds
+	helperHolds // (record, decoded path) i32: does that rule hold?
 )
 
 // folding is the difference between a helper and its variant that folds.
@@ -84,6 +87,8 @@ func (h helper) signature() signature {
 		return signature{params: []valueType{i32, i32}, result: i64}
 	case helperHas:
 		return signature{params: []valueType{i32, i32, i32}, result: i32}
+	case helperPick:
+		return signature{params: []valueType{i32, i32, i32, i32}, result: i32}
 	case helperOverflow:
 		return signature{params: []valueType{i64, i64}, result: i32}
 	case helperZone:
@@ -161,6 +166,10 @@ func (g *generator) helper(h helper) uint32 {
 		queryHelper(f, inner(helperSame))
 	case helperHost:
 		hostHelper(f)
+	case helperPick:
+		picking(f, inner(helperHolds))
+	case helperHolds:
+		holding(f, inner(helperMatches))
 	case helperListed:
 		listedHelper(f, inner(helperSame))
 	}

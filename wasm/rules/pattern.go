@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp/syntax"
-	"slices"
 
-	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/types"
 
 	"suodi/wasm/abi"
@@ -181,11 +179,8 @@ func (g *generator) matches(a, b value) (code, error) {
 		return nil, err
 	}
 	if of, err := g.asking(a.expr); err == nil && !a.agent && !a.folded {
-		if ask, err := abi.ParseAsk(of); err == nil && ask.MayLeave() { // for groups in the rule's address
-			decoded := a.expr.Kind() == ast.CallKind && a.expr.AsCall().FunctionName() == "decoded"
-			if p := (abi.Pattern{Of: of, Matches: expression, Decoded: decoded}); !slices.Contains(g.matched, p) {
-				g.matched = append(g.matched, p)
-			}
+		if ask, err := abi.ParseAsk(of); of == abi.OfQuery || err == nil && ask.MayLeave() {
+			g.noteMatched(abi.Pattern{Of: of, Matches: expression, Decoded: isCallOf(a.expr, "decoded")})
 		}
 	}
 	c, err := g.text(a)
@@ -279,17 +274,7 @@ func matching(f *function, fold bool) {
 	c.index(opBrIf, 1)
 	c.at(opI32Load8, p, 0)
 	if fold {
-		char := f.local(i32)
-		c.index(opLocalTee, char)
-		c.get(char)
-		c.i32('A')
-		c.op(opI32Sub)
-		c.i32(26)
-		c.op(opI32LtU)
-		c.get(lower)
-		c.op(opI32And)
-		c.i32(5)
-		c.op(opI32Shl, opI32Or)
+		c.lowerIf(lower, f.local(i32))
 	}
 	c.get(table)
 	c.op(opI32Add)

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strconv"
@@ -22,6 +23,33 @@ const (
 	MaxURL    = 2 << 10   // a route's URL
 	MaxName   = 200       // the name of a rule or test
 )
+
+// Larger limits of a rule set with paths: all. Its rules beyond MaxRules must be of the kind that goes into an index.
+const (
+	MaxSiteSource = 2 << 20
+	MaxSiteRules  = 5000 + MaxRules
+)
+
+// seesAllPaths matches the field that gives a rule set these limits, which must be known before it is read.
+var seesAllPaths = regexp.MustCompile(`(?m)(?:^|[{,])[ \t]*["']?paths["']?[ \t]*:[ \t]*["']?all\b`)
+
+// SourceLimit returns how long a rule set that is like this one may be, in bytes.
+func SourceLimit(text []byte) int {
+	if len(text) > MaxSource && seesAllPaths.Match(text[:min(len(text), MaxSiteSource)]) && !isCrowded(text) {
+		return MaxSiteSource
+	}
+	return MaxSource
+}
+
+// isCrowded reports whether a text may have more values than fit into MaxSource. Each takes a hundred times the memory
+// of its shortest spelling.
+func isCrowded(text []byte) bool {
+	marks := 0
+	for _, mark := range []string{"\n", "\r", ",", "[", "{", ": ", "- ", "? ", ":\t", "-\t", "?\t"} {
+		marks += bytes.Count(text, []byte(mark))
+	}
+	return marks > MaxSource/2
+}
 
 // releasedMaxWhen is the longest condition that version 0.3 accepted.
 const releasedMaxWhen = 4 << 10
@@ -72,6 +100,14 @@ func (r *Rule) title() string {
 	return string(title)
 }
 
+// titleOf returns the title of a rule, from 0. Among thousands, one without a name is known by its line.
+func (rs *RuleSet) titleOf(i int) string {
+	if rule := &rs.Rules[i]; rule.Name == "" && len(rs.Rules) > MaxRules {
+		return "line " + strconv.Itoa(rule.Line)
+	}
+	return rs.Rules[i].title()
+}
+
 // Parse reads a rule set. Its errors are of type *Error, several joined; Errors returns
 // them one by one.
 func Parse(text []byte) (*RuleSet, error) {
@@ -86,8 +122,8 @@ func Parse(text []byte) (*RuleSet, error) {
 func parse(text []byte) (*RuleSet, error) {
 	r := &reader{source: newSource("")}
 	switch {
-	case len(text) > MaxSource:
-		r.failAt(place{1, 1}, "the rule set is %d bytes long; the limit is %d", len(text), MaxSource)
+	case len(text) > SourceLimit(text):
+		r.failAt(place{1, 1}, "the rule set is %d bytes long; the limit is %d", len(text), SourceLimit(text))
 		return nil, r.err()
 	case !utf8.Valid(text):
 		r.failAt(place{1, 1}, "the rule set is not UTF-8")
@@ -117,7 +153,7 @@ func parse(text []byte) (*RuleSet, error) {
 		},
 		"params": func(n *yaml.Node) { rs.Params = r.params(n) },
 		"rules": func(n *yaml.Node) {
-			r.list(n, "rules", MaxRules, func(item *yaml.Node) { rs.Rules = append(rs.Rules, r.rule(item)) })
+			r.list(n, "rules", ruleLimit(root), func(item *yaml.Node) { rs.Rules = append(rs.Rules, r.rule(item)) })
 		},
 		"tests": func(n *yaml.Node) {
 			r.list(n, "tests", MaxTests, func(item *yaml.Node) { rs.Tests = append(rs.Tests, r.test(item)) })
@@ -137,6 +173,16 @@ func parse(text []byte) (*RuleSet, error) {
 		}
 	}
 	return rs, r.err()
+}
+
+// ruleLimit returns how many rules the root of a rule set may have.
+func ruleLimit(root *yaml.Node) int {
+	for i := 0; i+1 < len(root.Content); i += 2 {
+		if root.Content[i].Value == "paths" && root.Content[i+1].Value == abi.AllPaths {
+			return MaxSiteRules
+		}
+	}
+	return MaxRules
 }
 
 // verdicts are the values of "then" and "expect".

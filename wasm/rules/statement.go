@@ -89,16 +89,7 @@ func (r *textReader) at(index ...uint32) {
 	if !r.folds {
 		return
 	}
-	c.index(opLocalTee, r.char)
-	c.get(r.char)
-	c.i32('A')
-	c.op(opI32Sub)
-	c.i32(26)
-	c.op(opI32LtU)
-	c.get(r.lowers)
-	c.op(opI32And)
-	c.i32(5)
-	c.op(opI32Shl, opI32Or)
+	c.lowerIf(r.lowers, r.char)
 }
 
 // has pushes whether the string has a character at an index. The byte after a string can always be read.

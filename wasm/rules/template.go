@@ -18,8 +18,6 @@ import (
 // placeholder matches a placeholder of a URL template.
 var placeholder = regexp.MustCompile(`\{[^{}]*\}`)
 
-var groupNumber = regexp.MustCompile(`^[1-9]$`)
-
 // route returns the verdict of a route after checking the placeholders of its URL, which
 // the host replaces.
 func (g *generator) route(rule *Rule) (abi.Verdict, error) {
@@ -27,15 +25,24 @@ func (g *generator) route(rule *Rule) (abi.Verdict, error) {
 	if err != nil {
 		return 0, err
 	}
-	ref, err := g.literal(to)
+	address, err := g.urlAddress(to)
 	if err != nil {
 		return 0, g.errorAt(0, "%v", err)
 	}
-	address, length := visitAddress+ref&0xffff, ref>>16
+	length := uint32(len(to))
 	if !strings.Contains(to, "{") {
 		return abi.NewRoute(address, length), nil
 	}
 	return abi.NewTemplate(address, length), nil
+}
+
+// urlAddress returns where the module has a route's URL. Those of a site are too many to be literals.
+func (g *generator) urlAddress(to string) (uint32, error) {
+	if g.index != nil {
+		return g.indexTable([]byte(to))
+	}
+	ref, err := g.literal(to)
+	return visitAddress + ref&0xffff, err
 }
 
 // template returns the text of a field as a template for the host, with what is between its placeholders encoded.
@@ -81,6 +88,9 @@ func (g *generator) placeholder(name string) (string, error) {
 		g.needs |= fact
 		return name, nil
 	}
+	if group, isGroup, err := g.namedGroup(name); isGroup {
+		return group, err
+	}
 	known := abi.Placeholders()
 	for _, param := range keys(g.params) {
 		known = append(known, "params."+param)
@@ -89,33 +99,6 @@ func (g *generator) placeholder(name string) (string, error) {
 		return "", fmt.Errorf("unknown placeholder {%s}; did you mean {%s}?", name, plain)
 	}
 	return "", fmt.Errorf("unknown placeholder {%s}%s", name, didYouMean(name, known))
-}
-
-// group returns the placeholder for a group of the pattern in the condition that has it.
-func (g *generator) group(number int) (string, error) {
-	having := slices.DeleteFunc(slices.Clone(g.matched), func(p abi.Pattern) bool {
-		expression, err := regexp.Compile(p.Matches)
-		return err != nil || expression.NumSubexp() < number
-	})
-	if len(having) > 1 { // Which of them matches a visit is not known here.
-		return "", fmt.Errorf("several patterns in the condition have the group {%d}; write one rule for each, or (?:…) for groups that the URL does not need", number)
-	}
-	if len(having) == 0 {
-		return "", fmt.Errorf(
-			"{%d} is a group of a pattern in the condition, as in visit.path.matches(\"^/docs/(.*)\"); the condition has no such group",
-			number,
-		)
-	}
-	at := slices.Index(g.patterns, having[0])
-	if at < 0 && len(g.patterns) == abi.MaxPatterns {
-		return "", fmt.Errorf("{%d} is a group of pattern number %d; the URLs of one rule set can use groups from %d patterns, so put this rule in another one",
-			number, abi.MaxPatterns+1, abi.MaxPatterns)
-	}
-	if at < 0 {
-		at = len(g.patterns)
-		g.patterns = append(g.patterns, having[0])
-	}
-	return fmt.Sprintf("group.%d.%d", at, number), nil
 }
 
 // ownDestination matches what people write for the link's own destination.

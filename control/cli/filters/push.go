@@ -19,6 +19,7 @@ import (
 	"suodi/control/client"
 	"suodi/wasm/abi"
 	"suodi/wasm/meter"
+	"suodi/wasm/rules"
 )
 
 // pushFlags are the flags of filter push.
@@ -195,12 +196,18 @@ func fileName(file string) string { return strings.TrimSuffix(filepath.Base(file
 // maxShownAgent is the width of a shown user agent, in columns.
 const maxShownAgent = 80
 
+// maxIdleShown is how many rules a set may have for those without visits to be listed.
+const maxIdleShown = rules.MaxRules
+
 // printRules shows what each rule did.
 func printRules(c *command.Line, f *client.Forecast) {
 	if len(f.Rules) > 0 && f.Visits > 0 {
 		c.Say("matches in the last %s:", output.Count(f.Visits, "visit"))
 	}
 	for _, r := range f.Rules {
+		if r.Visits == 0 && len(f.Rules) > maxIdleShown {
+			continue
+		}
 		name := output.Printable(r.Name)
 		if r.Total > 0 {
 			name += ": " + output.Grouped(r.Total) + " in all"

@@ -84,6 +84,9 @@ func describeSampling(report *replay.Report) string {
 
 func ruleRows(report *replay.Report) (rows [][]string) {
 	for _, rule := range report.Rules {
+		if rule.Decided == 0 && len(report.Rules) > maxIdleShown {
+			continue
+		}
 		fuel := "-"
 		if rule.Fuel != nil {
 			fuel = output.Grouped(*rule.Fuel)

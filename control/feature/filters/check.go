@@ -59,13 +59,17 @@ type checkFilterOutput struct {
 	}
 }
 
+// maxSourceInJSON is the longest rule set in a request. JSON may encode one byte as \u00XX, and escapes each backslash
+// of a site's patterns.
+const maxSourceInJSON = max(6*rules.MaxSource, 3*rules.MaxSiteSource/2)
+
 func (s *Service) registerChecks(to *endpoint.Operations) {
 	check := endpoint.Operation(
 		"check-filter", "POST /v1/filters/{name}/check", "filters",
 		"Check a rule set without pushing it, and try it on visits",
 	)
 	check.Description = "Responds with 200 even if the rule set is invalid; `errors` then lists what is wrong. Nothing is stored."
-	check.MaxBodyBytes = 6 * rules.MaxSource // JSON may encode one byte as \u00XX
+	check.MaxBodyBytes = maxSourceInJSON
 	endpoint.Register(to, check, s.checkFilter)
 }
 

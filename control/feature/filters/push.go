@@ -109,7 +109,7 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 			err = s.assessVersion(ctx, check, candidate, rehearsedPush(stage, candidate))
 		}
 		if err == nil && stage.GetModule() == nil {
-			stage.ModuleHash, err = s.upload(ctx, candidate, expected)
+			err = s.uploadParts(ctx, stage, candidate)
 		}
 		return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: stage}}, err
 	})
@@ -178,13 +178,24 @@ func (s *Service) place(ctx context.Context, candidate *staging.Candidate, placi
 	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return staging.Place(r, candidate, placing) })
 }
 
-// upload stores a candidate's module in chunks, ahead of the command that refers to it by the returned hash. Chunks
-// that are stored already are skipped.
-func (s *Service) upload(ctx context.Context, candidate *staging.Candidate, expected *feedpb.Revision) ([]byte, error) {
-	if err := s.checkUnchanged(ctx, candidate.Name, expected); err != nil {
-		return nil, err
+// uploadParts stores a candidate's module ahead of the operation that stages it, and its source too if that is large.
+func (s *Service) uploadParts(ctx context.Context, stage *statepb.StageFilter, candidate *staging.Candidate) error {
+	err := s.checkUnchanged(ctx, candidate.Name, stage.GetExpected())
+	if err != nil {
+		return err
 	}
-	module := candidate.Module
+	stage.ModuleHash, err = s.upload(ctx, candidate.Module)
+	if err != nil || len(candidate.Source)+len(candidate.Manifest) <= maxInline {
+		return err
+	}
+	stage.Source = nil
+	stage.SourceHash, err = s.upload(ctx, candidate.Source)
+	return err
+}
+
+// upload stores a module or a source in chunks, ahead of the command that refers to it by the returned hash. Chunks
+// that are stored already are skipped.
+func (s *Service) upload(ctx context.Context, module []byte) ([]byte, error) {
 	if len(module) > state.MaxUpload {
 		return nil, endpoint.Problem(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("the module is %d bytes long; the limit is %d", len(module), state.MaxUpload))

@@ -12,7 +12,6 @@ import (
 	"suodi/control/feature/filters/replay"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/link"
-	"suodi/wasm/rules"
 )
 
 const (
@@ -44,7 +43,7 @@ func (s *Service) registerTry(to *endpoint.Operations) {
 		"Run an access log through the active version and a new rule set, and report which answers change",
 	)
 	try.Description = "Nothing is stored."
-	try.MaxBodyBytes = maxTriedLog/3*4 + 6*rules.MaxSource
+	try.MaxBodyBytes = maxTriedLog/3*4 + maxSourceInJSON
 	endpoint.Register(to, try, s.tryFilter)
 }
 

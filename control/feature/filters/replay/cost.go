@@ -7,6 +7,7 @@ import (
 
 	"suodi/wasm"
 	"suodi/wasm/abi"
+	"suodi/wasm/rules"
 )
 
 // keptVisits is how many visits the costs of rules are measured on.
@@ -57,6 +58,12 @@ func (r *run) addCosts(ctx context.Context, report *Report) (err error) {
 	if set == nil {
 		return nil
 	}
+	for i := range set.Rules {
+		report.Rules[i].Line = set.Rules[i].Line
+	}
+	if len(set.Rules) > rules.MaxRules { // A site's rules are searched together, not one by one.
+		return nil
+	}
 	host, err := newHost(wasm.Config{Unlimited: true})
 	if err != nil {
 		return err
@@ -66,7 +73,6 @@ func (r *run) addCosts(ctx context.Context, report *Report) (err error) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		report.Rules[i].Line = set.Rules[i].Line
 		module, err := set.CompileAlone(i)
 		if err != nil {
 			return err

@@ -149,6 +149,7 @@ func (r *run) replay(line *accesslog.Line) {
 	defer slot.Release()
 	r.visits.fill(&slot.Visit, line)
 	hasLink := hasLink(line)
+	slot.Visit.NoLink = !hasLink
 	before := r.tally.before.of(slot, inForce, hasLink)
 	after := r.tally.after.of(slot, candidate, hasLink)
 	r.tally.add(line, &slot.Visit, before, after)

@@ -61,9 +61,8 @@ func (c *Candidate) CheckFuel() error {
 
 // AdmitRules compiles a filter's rule set, runs its tests, and checks the result as edges do.
 func (s *Stage) AdmitRules(ctx context.Context, name string, source []byte) (*Candidate, error) {
-	if len(source) > rules.MaxSource {
-		return nil, refuse(TooLarge,
-			fmt.Sprintf("the rule set is %d bytes long; the limit is %d", len(source), rules.MaxSource))
+	if limit := rules.SourceLimit(source); len(source) > limit {
+		return nil, refuse(TooLarge, fmt.Sprintf("the rule set is %d bytes long; the limit is %d", len(source), limit))
 	}
 	platforms, err := latest(ctx, s, Platforms)
 	if err != nil {
@@ -150,7 +149,7 @@ func (s *Stage) admit(ctx context.Context, candidate *Candidate, options meter.O
 			manifest.Name, candidate.Name))
 	}
 	candidate.needs = manifest.Facts()
-	candidate.Manifest, err = json.Marshal(manifest)
+	candidate.Manifest, err = json.Marshal(manifest.Summary())
 	if err != nil {
 		return fmt.Errorf("encode manifest: %w", err)
 	}

@@ -116,6 +116,7 @@ const w = words({
 			guard: 'ask visitors to use a browser',
 			tags: 'as in "spring" in link.tags',
 			campaign: 'name of the campaign',
+			missing: 'the path has no link',
 		} as Record<string, string>,
 	},
 	zh: {
@@ -166,6 +167,7 @@ const w = words({
 			guard: '防红平台',
 			tags: '如 "spring" in link.tags',
 			campaign: '活动名称',
+			missing: '这个路径没有链接',
 		} as Record<string, string>,
 	},
 });
