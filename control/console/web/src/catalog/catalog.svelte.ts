@@ -71,4 +71,11 @@ export function host(domain: Domain | undefined): string {
 export const onlyHere = (address: string): boolean => /^(https?:\/\/)?(127\.|localhost|\[?::1)/.test(address);
 
 /** A short URL without its scheme. */
-export const withoutScheme = (url: string): string => decodeURI(url.replace(/^https?:\/\//, ''));
+export function withoutScheme(url: string): string {
+	const bare = url.replace(/^https?:\/\//, '');
+	try {
+		return decodeURI(bare);
+	} catch {
+		return bare; // An old address may be in another encoding than UTF-8.
+	}
+}

@@ -28,7 +28,7 @@ export interface Form {
 
 /** Whether it leads to its bare domain, by any scheme and port. */
 function isHome(link: Link): boolean {
-	const [to, here] = [new URL(link.url), new URL(link.short_url)];
+	const [to, here] = [new URL(link.url, link.short_url), new URL(link.short_url)];
 	return to.hostname === here.hostname && to.pathname === '/';
 }
 

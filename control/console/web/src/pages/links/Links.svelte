@@ -19,6 +19,7 @@
 	import { escapeControls } from '../../text/format';
 	import { quote } from '../../text/quote';
 	import type { Target, Verb } from './change';
+	import Chains from './Chains.svelte';
 	import ChangeDialog from './ChangeDialog.svelte';
 	import { saveFile, type File } from '../../subjects/link/file';
 	import FileMenu from './FileMenu.svelte';
@@ -52,6 +53,8 @@
 	});
 	/** A tag that somebody has come to give to links. */
 	const add = $derived(route.query.get('add') ?? '');
+	const mayHaveChains = $derived(catalog.domains.some((one) => one.origin) || list.links.some((one) => one.chain));
+	let showsChains = $state(false);
 	const filtered = $derived(Object.keys(filter).length > 0);
 	const target: Target = $derived(
 		all ? { named: [], filter } : { named: [...selected.values()].map((l) => `${l.domain}/${l.slug}`) },
@@ -173,6 +176,9 @@
 					</Button>{:else}<FileMenu onfile={make} />{/if}
 			</span>
 		{/if}
+		{#if mayHaveChains}
+			<Button kind="bare" onclick={() => (showsChains = true)}>{w().chains}</Button>
+		{/if}
 		<a class="soft touch" href="/links/trash">{w().trash}</a>
 		{#if session.may('list-reports') && catalog.domains.some((one) => one.guest_url)}<a
 				class="soft"
@@ -224,6 +230,7 @@
 		ondone={done}
 	/>
 {/if}
+{#if showsChains}<Chains domain={filter.domain} onclose={() => (showsChains = false)} />{/if}
 {#if verb}
 	<ChangeDialog
 		{verb}

@@ -40,6 +40,8 @@
 		(instead.length ? instead : [link.url]).map((url) => url.replace(/^https?:\/\//, '')).join(' · '),
 	);
 	const host = $derived(instead.length ? address.split('/')[0] : link.url_host);
+	/** What follows the host. A destination without one is shown as a whole. */
+	const path = $derived(host && address.includes('/') ? address.slice(address.indexOf('/')) : '');
 	const name = $derived(escapeControls(link.slug));
 	const counted = $derived(session.may('get-click-totals') ? link.clicks : undefined);
 	const more = $derived(change(counted?.people ?? 0, counted?.before ?? 0));
@@ -74,7 +76,7 @@
 	<span class="leads clip" role="cell">
 		{@render marks()}
 		{escapeControls(host || address)}<span class="soft">
-			{escapeControls(address.slice(address.indexOf('/') < 0 ? address.length : address.indexOf('/')))}
+			{escapeControls(path)}
 		</span>
 	</span>
 	<span class="guard" role="cell">

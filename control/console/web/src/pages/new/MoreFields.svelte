@@ -72,7 +72,6 @@
 			label={w().names.fallback_url}
 			bind:value={m.fallback_url}
 			error={wrong('fallback_url')}
-			type="url"
 			inputmode="url"
 			placeholder="https://"
 			help={w().fallback}

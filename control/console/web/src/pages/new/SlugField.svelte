@@ -62,7 +62,7 @@
 			lower === slug
 				? undefined
 				: settle(api.GET('/v1/links/{domain}/{slug}', { params: { path: { domain, slug: lower } } })),
-			settle(api.GET('/v1/links', { params: { query: { domain, q: slug, limit: 100 } } })),
+			settle(api.GET('/v1/links', { params: { query: { domain, q: slug.slice(0, 200), limit: 100 } } })),
 		]);
 		return (named?.data ?? found.data?.links?.find((link) => link.slug.toLowerCase() === lower))?.slug ?? '';
 	}
@@ -85,7 +85,7 @@
 		large
 		bind:value={form.slug}
 		placeholder={w().slugAuto}
-		maxlength={128}
+		maxlength={2000}
 		before={catalog.domains.length > 1 ? undefined : `${host(domain)}/\u2009`}
 		lead={catalog.domains.length > 1 ? domains : undefined}
 		error={taken ? w().taken(other) : error}

@@ -182,7 +182,7 @@
 		<Field label={w().name} bind:value={title} maxlength={200} help={w().nameHow} />
 		<Field
 			label={w().gap}
-			type="url"
+			inputmode="url"
 			placeholder="https://"
 			required
 			bind:value={gap}
@@ -235,7 +235,7 @@
 				<p class="second">{w().hoursHow}</p>
 				<Field
 					label={w().to}
-					type="url"
+					inputmode="url"
 					optional
 					list="codes"
 					placeholder={(hasLink(fromForm(e)) && gap) || 'https://'}

@@ -60,7 +60,7 @@
 			/>
 			<input
 				class:wrong
-				type="url"
+				inputmode="url"
 				aria-label={w().routeTo}
 				placeholder="https://"
 				value={route.to}

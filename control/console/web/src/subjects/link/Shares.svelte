@@ -37,7 +37,7 @@
 			label={w().shareURL(String.fromCharCode(65 + i))}
 			hint={sum ? percent(share.weight / sum) : undefined}
 			bind:value={() => share.url, (url) => change(i, { url })}
-			type="url"
+			inputmode="url"
 			placeholder="https://"
 			error={error?.(`split.targets[${i}].url`)}
 		/>

@@ -1,14 +1,17 @@
 // Parses text that is pasted into the URL field.
 import { shareText } from './shareText';
 
+/** Whether a destination is a path on the link's own domain. */
+const isPath = (text: string): boolean => /^\/(?![/\\])\S*$/.test(text);
+
 /** Adds https:// to a URL without a scheme, and mends slips in one: htps://, https//, https:/ and https：//. A single word, such as the
- * name of an app, is no URL and stays as it is. */
+ * name of an app, is no URL and stays as it is, and so does a path. */
 export function complete(text: string): string {
 	const trimmed = text
 		.trim()
 		.replace(/^(?:htps|ttps|htttps|hhttps|httpss|htpps|httsp):\/\//i, 'https://')
 		.replace(/^(https?)(?::\/(?!\/)|;\/\/|：\/\/|\/\/)/i, '$1://');
-	if (/^(?!localhost\b)[^.,，;；。、:\s"'<>|\\/?#]+([/?#]|$)/i.test(trimmed)) {
+	if (isPath(trimmed) || /^(?!localhost\b)[^.,，;；。、:\s"'<>|\\/?#]+([/?#]|$)/i.test(trimmed)) {
 		return trimmed;
 	}
 	return /^[a-z][a-z0-9+.-]*:/i.test(trimmed) && !/^[^/]+\.[^/]+:\d/.test(trimmed) ? trimmed : `https://${trimmed}`;
@@ -40,6 +43,9 @@ export interface Row {
  * empty for other errors. */
 export function flaw(text: string): { mark: string; after: string } | undefined {
 	const url = complete(text);
+	if (isPath(url)) {
+		return undefined;
+	}
 	const authority = /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)/i.exec(url)?.[1] ?? '';
 	const mark = /[,，;；。、\s"'<>|\\]/.exec(authority);
 	if (mark) {

@@ -25,6 +25,7 @@ export interface Values extends Texts {
 	quota: string;
 	fallback_url: string;
 	aliases: string[];
+	if_missing: boolean;
 	split: Share[];
 	deep_links: AppLinks;
 	preview: Card;
@@ -55,6 +56,7 @@ export const valuesOf = (link: Link): Values => ({
 	quota: link.quota?.visits ? String(link.quota.visits) : '',
 	fallback_url: link.fallback_url,
 	aliases: [...(link.aliases ?? [])],
+	if_missing: link.if_missing,
 	split: (link.split?.targets ?? []).map((share) => ({ ...share })),
 	deep_links: { ios: link.deep_links?.ios ?? '', package: '', url: '', fallback: '', ...link.deep_links?.android },
 	preview: { title: link.preview?.title ?? '', text: link.preview?.text ?? '', image: link.preview?.image ?? '' },

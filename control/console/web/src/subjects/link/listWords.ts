@@ -21,6 +21,7 @@ export const linksWords = words({
 		undoneSome: (n: number, skipped: number) =>
 			`${n === 1 ? '1 link' : `${number(n)} links`} restored${skipped ? `, ${number(skipped)} left as they are: see Bulk changes` : ''}`,
 		reports: 'Reported',
+		chains: 'Chains',
 		trash: 'Trash',
 		noTrash: 'The trash is empty',
 		deleted: (day: string, who: string) => `deleted on ${day}${who ? ` by ${who}` : ''}`,
@@ -186,6 +187,7 @@ export const linksWords = words({
 		undoneSome: (n: number, skipped: number) =>
 			`${number(n)} 条已恢复原样${skipped ? `，${number(skipped)} 条保持不变，见批量修改记录` : ''}`,
 		reports: '被举报',
+		chains: '跳转链',
 		trash: '回收站',
 		noTrash: '回收站是空的',
 		deleted: (day: string, who: string) => `${who ? `${who} ` : ''}${day}删除`,

@@ -76,7 +76,10 @@ export function fromForm(t: FormEntry): Entry {
 export const timeOf = (e: Entry): string => e.hours?.replace('-', '–') ?? weekWords().allDay;
 
 /** A group's own link: clicks on it count for that group. */
-export const linkFrom = (url: string, from: string): string => (from ? `${url}?from=${encodeURIComponent(from)}` : url);
+export const linkFrom = (url: string, from: string): string => {
+	const separator = url.includes('?') ? '&' : '?';
+	return from ? `${url}${separator}from=${encodeURIComponent(from)}` : url;
+};
 
 /** The groups that a week is for, and the others in which it can be posted. */
 export function groupsOf(week: Week, all: Group[]): { groups: Group[]; others: Group[]; empty: number } {

@@ -228,7 +228,7 @@
 			</div>
 			<Field
 				label={fieldName('fallback_url')}
-				type="url"
+				inputmode="url"
 				bind:value={values.fallback_url}
 				placeholder="https://"
 				help={w().page}

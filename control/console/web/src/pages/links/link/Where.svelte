@@ -1,6 +1,7 @@
 <script lang="ts">
 	import type { Link } from '../../../api/client';
 	import { linkPath } from '../../../app/route.svelte';
+	import { catalog } from '../../../catalog/catalog.svelte';
 	import Field from '../../../parts/Field.svelte';
 	import Icon from '../../../parts/Icon.svelte';
 	import Menu from '../../../parts/Menu.svelte';
@@ -9,9 +10,11 @@
 	import { fieldName } from '../../../subjects/link/fields';
 	import Routes from '../../../subjects/link/Routes.svelte';
 	import Shares from '../../../subjects/link/Shares.svelte';
+	import { siteWords, wayOf } from '../../../subjects/link/site';
 	import { filled } from '../../../subjects/link/utm';
 	import { linkWords } from '../../../subjects/link/words';
 	import { escapeControls, listed, sentences } from '../../../text/format';
+	import IfMissing from './IfMissing.svelte';
 	import { whereWords as w } from './whereWords';
 
 	/** All fields that decide where a link's visitors go, and whom a change of them would not reach. */
@@ -29,6 +32,7 @@
 	let addingApps = $state(false);
 
 	const redirects = $derived(!link.page && !link.live);
+	const isOnSite = $derived(catalog.domains.some((domain) => domain.name === link.domain && domain.origin));
 	const pagePath = $derived(`${linkPath(link.domain, link.slug)}/page`);
 	const scheduled = $derived(link.week?.entries?.filter((entry) => entry.url) ?? []);
 	const hasApps = $derived(!!filled(values.deep_links));
@@ -92,6 +96,10 @@
 			help={moved ? linkWords().was(escapeControls(base.url)) : undefined}
 		/>
 	{/if}
+	{#if link.chain && !moved}
+		<Note title={link.chain.loop ? siteWords().loop : siteWords().chain}>{wayOf(link)}</Note>
+	{/if}
+	{#if isOnSite || base.if_missing}<IfMissing bind:value={values.if_missing} />{/if}
 	{#if moved && causes.length}
 		<Note title={redirects ? w().some : w().nobody}>{sentences(...causes.map((cause) => w().causes[cause]))}</Note>
 	{/if}
