@@ -22,6 +22,8 @@ func TestBrowser(t *testing.T) {
 		{"guest form", desk, guestForm},
 		{"drafts", desk, drafts},
 		{"every kind", desk, everyKind},
+		{"old addresses", desk, oldAddresses},
+		{"old addresses", phone.in("zh"), oldAddresses},
 		{"manage", desk, manage},
 		{"manage", phone.in("zh"), manage},
 		{"mend", desk.in("zh"), mend},

@@ -244,14 +244,14 @@ func TestBadLinks(t *testing.T) {
 		{"no time", `{"url":"https://example.org/","not_after":"tomorrow"}`, 422, []string{"not_after"}},
 		{"a time before 1970", `{"url":"https://example.org/","not_after":"1960-01-01T00:00:00Z"}`, 422, []string{"not_after"}},
 
-		{"slug of 129 bytes", slug(strings.Repeat("x", 129)), 422, []string{"body.slug", "129 bytes", "128"}},
-		{"slug of 129 bytes in 43 characters", slug(strings.Repeat("夏", 43)), 422, []string{"body.slug"}},
+		{"slug of 2,001 bytes", slug(strings.Repeat("x", 2001)), 422, []string{"body.slug", "2001 bytes", "2000"}},
+		{"slug of 2,001 bytes in 667 characters", slug(strings.Repeat("夏", 667)), 422, []string{"body.slug"}},
 		{"slug of nearly a megabyte", slug(strings.Repeat("x", 1<<20-100)), 422, []string{"body.slug", "too long"}},
 		{"slug favicon.ico", slug("favicon.ico"), 422, []string{"body.slug", "reserved"}},
 		{"slug Robots.TXT", slug("Robots.TXT"), 422, []string{"body.slug", "reserved"}},
 		{"slug with a dot first", slug(".well-known/x"), 422, []string{"body.slug", "reserved"}},
 		{"slug with a plus last", slug("a+"), 422, []string{"body.slug", "preview"}},
-		{"slug with a slash last", slug("a/"), 422, []string{"body.slug"}},
+		{"slug with two slashes last", slug("a//"), 422, []string{"body.slug"}},
 		{"slug ..", slug("a/../b"), 422, []string{"body.slug"}},
 		{"slug with CR", slug("a\rb"), 422, []string{"body.slug"}},
 		{"slug with LF", slug("a\nb"), 422, []string{"body.slug"}},
@@ -314,14 +314,14 @@ func TestBadPaths(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	for path, status := range map[string]int{
-		"/v1/links/go.example.com/none":                        404,
-		"/v1/links/other.example/none":                         404,
-		"/v1/links/go.example.com/a%00":                        422,
-		"/v1/links/go.example.com/a%0d%0ab":                    422,
-		"/v1/links/go.example.com/%ff":                         422,
-		"/v1/links/go.example.com/..%2f..%2fetc":               422,
-		"/v1/links/a%20b/none":                                 422,
-		"/v1/links/go.example.com/" + strings.Repeat("x", 129): 422,
+		"/v1/links/go.example.com/none":                         404,
+		"/v1/links/other.example/none":                          404,
+		"/v1/links/go.example.com/a%00":                         422,
+		"/v1/links/go.example.com/a%0d%0ab":                     422,
+		"/v1/links/go.example.com/%ff":                          422,
+		"/v1/links/go.example.com/..%2f..%2fetc":                422,
+		"/v1/links/a%20b/none":                                  422,
+		"/v1/links/go.example.com/" + strings.Repeat("x", 2001): 422,
 	} {
 		n.do("GET", path, "").problem(status)
 		n.do("DELETE", path, "").problem(status)

@@ -1509,7 +1509,8 @@ type Explanation struct {
 	Answer string `json:"answer"`
 	// The deep link that opens an app for this visit.
 	App string `json:"app,omitempty"`
-	// Conditions that are assumed to be met here: password, quota.
+	// Conditions that are assumed to be met here: password, quota, or missing: the origin
+	// answers 404 or 410.
 	Asks []string `json:"asks,omitempty"`
 	// The domain that responds.
 	Domain string `json:"domain"`

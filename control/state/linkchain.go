@@ -36,6 +36,7 @@ func (a address) shownOn(domain string) string {
 type chainDomain struct {
 	baseURL     string
 	isSite      bool
+	isLiteral   bool // a slash at the end of a path is not ignored
 	foldsCase   bool
 	hasPrefixes bool
 	formList    []string
@@ -83,6 +84,8 @@ func readChainDomain(r raftstore.Reader, name string) (*chainDomain, error) {
 	forms, err := domainForms(r, name)
 	return &chainDomain{
 		baseURL:     stored.GetBaseUrl(),
+		isSite:      stored.GetOrigin() != nil,
+		isLiteral:   stored.GetOrigin() != nil && !stored.GetOrigin().GetShortLinkHabits(),
 		foldsCase:   stored.GetFoldCase(),
 		hasPrefixes: prefixes > 0,
 		formList:    forms,
@@ -168,20 +171,29 @@ func (f *chainFinder) find(at address) (found match, err error) {
 	if d.forms != nil && f.addresses.Find(d.forms, d.foldsCase, []byte(at.target), exists) != nil {
 		return found, err
 	}
+	return f.findSlug(at, &d)
+}
+
+// findSlug is find for an address that is not an old one.
+func (f *chainFinder) findSlug(at address, d *chainDomain) (match, error) {
 	encoded, _, _ := strings.Cut(at.target, "?")
 	path := f.addresses.Path([]byte(encoded))
-	slug := link.Slug(strings.TrimSuffix(path, "/"))
+	slug, ignoresSlash := link.Slug(path), !d.isLiteral && strings.HasSuffix(path, "/")
+	if ignoresSlash {
+		slug = slug[:len(slug)-1]
+	}
 	if d.foldsCase {
 		slug = slug.Fold()
 	}
 	if slug == "" {
-		return found, nil
+		return match{address: at}, nil
 	}
-	hasSlash := strings.HasSuffix(path, "/")
-	if !slug.IsPrefix() && (!hasSlash || !d.isSite) && exists([]byte(slug)) {
-		// Edges do not ignore the slash for a link that adds it.
-		if destination, _, _ := strings.Cut(found.link.GetUrl(), "?"); !hasSlash || destination != encoded {
-			return found, err
+	if !slug.IsPrefix() {
+		stored, err := f.linkAt(at.domain, string(slug))
+		destination, _, _ := strings.Cut(stored.GetUrl(), "?")
+		addsSlash := ignoresSlash && destination == encoded // Edges do not ignore it for such a link.
+		if err != nil || stored != nil && !addsSlash {
+			return match{address: at, link: stored}, err
 		}
 	}
 	if !d.hasPrefixes {
@@ -327,5 +339,6 @@ func (c *LinkChains) follow(step match) (*LinkChain, error) {
 // passes reports whether a matched link is known to answer. One for all missing pages below its slug is not: it leads
 // to a page that exists.
 func (f *chainFinder) passes(m match) bool {
-	return m.link != nil && !(m.below && m.link.GetIfMissing() && f.domains[m.domain].isSite)
+	isForMissingPages := m.below && m.link.GetIfMissing() && f.domains[m.domain].isSite
+	return m.link != nil && !isForMissingPages
 }

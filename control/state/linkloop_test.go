@@ -180,3 +180,15 @@ func TestTwinSlugs(t *testing.T) {
 	c.done(renameLink("✈", newLink("✈\ufe0f", url), nil))
 	c.refused(createLink(newLink("✈", url)), statepb.Refusal_REFUSAL_TWIN)
 }
+
+// On a site a slash at the end counts, whole URLs are followed, and a link for missing pages may lead below itself.
+func TestLoopsOnSites(t *testing.T) {
+	c := withPaths(t)
+	origin := &feedpb.Origin{Url: "http://origin.example"}
+	c.done(changeDomain(&statepb.Domain{Name: "go.example.com", Origin: origin}, nil))
+	c.done(createLink(newLink("a", "/b/")), createLink(newLink("b", "/a")))
+	c.refused(createLink(newLink("b/", "https://go.example.com/a")), statepb.Refusal_REFUSAL_LOOP)
+	ifMissing := func(l *statepb.Link) { l.IfMissing, l.Placeholders = true, link.Slug(l.GetSlug()).IsPrefix() }
+	c.done(createLink(edited(newLink("tea/*", "/tea/"), ifMissing)))
+	c.refused(createLink(edited(newLink("c", "/c"), ifMissing)), statepb.Refusal_REFUSAL_LOOP)
+}

@@ -137,3 +137,27 @@ func TestChainsAreShortened(t *testing.T) {
 		t.Errorf("a loop redirects to %s", response.Field("Location"))
 	}
 }
+
+func TestIfMissing(t *testing.T) {
+	ifMissing := func(f *link.RecordFields) { f.IfMissing = true }
+	s := newShop(t, func(d *feedpb.Domain) { d.Origin = &feedpb.Origin{Url: "http://origin.example"} })
+	s.lead(t, "p?id=5", "/new", ifMissing)
+	s.lead(t, "first", "/p?id=5")
+
+	request := newRequest("/p?id=5")
+	response := s.send(request)
+	if response.Passage.Site == nil || !response.Passage.IfMissing || len(s.clicks.recorded) > 0 {
+		t.Fatalf("the origin is not asked first: %+v, clicks %v", response, s.clicks.recorded)
+	}
+	if !s.AnswerMissing(request, response) || string(response.Field("Location")) != "/new" {
+		t.Errorf("after the origin's 404: %+v", response)
+	}
+	if posted := s.send(newPost("/p?id=5", "a=1")); posted.Passage.Site == nil || posted.Passage.IfMissing {
+		t.Errorf("a form is not left to the origin: %+v", posted)
+	}
+	s.expect(t, map[string]string{"/first": "302 /p?id=5"})
+
+	withoutOrigin := newShop(t, nil)
+	withoutOrigin.lead(t, "old", "/new", ifMissing)
+	withoutOrigin.expect(t, map[string]string{"/old": "302 /new"})
+}

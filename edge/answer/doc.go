@@ -21,6 +21,7 @@
 //   - answerer.go has the ways in, message.go the request and the response, and visit.go the state of a visit.
 //   - settings.go and routing.go have what visits read beside the links; package replica fills it from the feed.
 //   - Only forward.go and placeholder.go compose targets: scheme and host are the link's, whatever the visitor sent.
+//   - address.go finds old addresses, and chain.go leads visitors past links that only lead to others.
 //   - origin.go has what differs on a site, a domain with an origin: what nothing else answers is passed there.
 //   - click.go decides which visits count as clicks, and counts.go counts all of them for metrics.
 //

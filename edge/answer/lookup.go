@@ -50,6 +50,9 @@ func (v *visit) takeRecord(record link.Record) flow {
 		v.key = v.buffers.addressKey
 	}
 	v.slowPath = v.preview || !record.IsPlain()
+	if record.IfMissing() && !v.isKnownMissing() {
+		return v.askOriginFirst()
+	}
 	if v.post {
 		return v.checkMethod()
 	}

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"suodi/control/protocol/feed/explain"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/page"
 )
@@ -87,13 +88,19 @@ func hasPlainPort(header []byte) bool {
 	return len(bytes.Trim(port, "0123456789")) == 0 && (!isAddress || len(name) == 0)
 }
 
-// askOriginFirst is the step for a link that applies only if the origin answers 404 or 410. The first time, the visit
-// goes on as if there were no link. When the door asks again, by AnswerMissing, it proceeds with the link. On a domain
-// without an origin everything is missing.
-func (v *visit) askOriginFirst() flow {
-	if v.domain.site == nil || v.request.isMissing {
-		return proceed
+// isKnownMissing reports whether a link that applies only if the origin answers 404 or 410 does so. On a domain without
+// an origin everything is missing. Explanations assume that it is, and say so.
+func (v *visit) isKnownMissing() bool {
+	if v.domain.site != nil && v.trace != nil {
+		v.trace.Asks = append(v.trace.Asks, explain.AsksMissing)
+		return true
 	}
+	return v.domain.site == nil || v.request.isMissing
+}
+
+// askOriginFirst lets a visit to such a link go on as if there were none. When the door asks again, by AnswerMissing,
+// the visit proceeds with the link.
+func (v *visit) askOriginFirst() flow {
 	v.ifMissing = !v.post // the origin has consumed a body, and may have acted on it
 	v.record = nil
 	return v.findVacancy(vacancySlug)

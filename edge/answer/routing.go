@@ -193,8 +193,9 @@ func (r *Routing) domainOf(host []byte) *domain {
 	return r.defaultDomain
 }
 
-// owns reports whether a host and a port, "" for the scheme's own, are those of our short links.
+// owns reports whether a host and a port, "" for the scheme's own, are those of our short links. Sites have
+// pages of their own to lead to.
 func (r *Routing) owns(host link.Domain, port string) bool {
 	d, known := r.domains[string(host)]
-	return known && link.ServesAt(d.baseURL, port)
+	return known && d.site == nil && link.ServesAt(d.baseURL, port)
 }

@@ -24,7 +24,8 @@ func TestParseName(t *testing.T) {
 		{"short URL", "http://127.0.0.1:8080/hello", "127.0.0.1", "hello"},
 		{"short URL of another domain", "https://s.example/a/b", "s.example", "a/b"},
 		{"short URL of the preview", "https://s.example/hello+", "s.example", "hello"},
-		{"short URL with query and fragment", "https://s.example/hello?a=b#c", "s.example", "hello"},
+		{"short URL with query and fragment", "https://s.example/hello?a=b#c", "s.example", "hello?a=b"},
+		{"old address", "s.example/go/?to=http://a/", "s.example", "go/?to=http://a/"},
 		{"percent-encoded", "https://s.example/%E4%BD%A0%E5%A5%BD", "s.example", "你好"},
 		{"percent-encoded slash", "https://s.example/a%2Fb", "s.example", "a/b"},
 		{"Unicode", "你好", "127.0.0.1", "你好"},
@@ -39,7 +40,7 @@ func TestParseName(t *testing.T) {
 	}
 	for _, text := range []string{
 		"", "/", "s.example/", "https://s.example/", "https://t.example/hello", "ftp://s.example/hello", "https://",
-		"a?b", "a//b", "a/../b", "..", "%zz", "hello\n",
+		"a?", "a//b", "a/../b", "..", "%00", "hello\n",
 	} {
 		t.Run("not "+text, func(t *testing.T) {
 			if key, err := parseName(text, domains); err == nil {

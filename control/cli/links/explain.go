@@ -16,6 +16,7 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
+	"suodi/control/protocol/feed/explain"
 	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 )
@@ -153,10 +154,15 @@ func printExplanation(c *command.Line, e *client.Explanation, target string) err
 	if len(e.Platforms) > 0 {
 		visitor = strings.TrimSpace(visitor + " (" + strings.Join(e.Platforms, ", ") + ")")
 	}
+	condition := ""
+	if slices.Contains(e.Asks, explain.AsksMissing) {
+		condition = "the origin answers 404 or 410"
+	}
 	if err := c.Pairs([][2]string{
 		{"link", e.Domain + "/" + e.Slug},
 		{"answer", fmt.Sprintf("%s, status %d", e.Answer, e.Status)},
 		{"leads to", e.Location},
+		{"only if", condition},
 		{"because", decidedBy(e)},
 		{"target", target},
 		{"visit", visitNumber(e.Number)},

@@ -63,6 +63,9 @@ func WithQuery(shortURL, parameters string) string {
 // canonicalAddress returns the canonical form of a slug that has escapes or a query.
 func canonicalAddress(s string) (string, *FieldError) {
 	var speller addressSpeller
+	if slices.ContainsFunc(speller.decode([]byte(s), '+'), func(c byte) bool { return c < ' ' || c == 0x7f }) {
+		return "", Refuse("slug", s, "has a percent-encoded control character", "remove it")
+	}
 	path, query, hasQuery := strings.Cut(s, "?")
 	address := speller.appendPath(nil, []byte(path))
 	if !hasQuery {

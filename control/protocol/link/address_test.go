@@ -120,7 +120,7 @@ func TestMostParametersWin(t *testing.T) {
 
 // Whatever is accepted as an old address is found at its own short URL.
 func FuzzOldAddress(f *testing.F) {
-	for _, seed := range []string{"a/", "?a", "a?b=c&b=d", "%", "%ff?%ff=%00", "a%20", "e%CC%81/", "a?b=+&%2B", "%3F\u0301"} {
+	for _, seed := range []string{"a/", "?a", "a?b=c&b=d", "%", "%ff?%ff=%80", "a%20", "e%CC%81/", "a?b=+&%2B", "%3F\u0301"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, in string) {

@@ -24,7 +24,7 @@
 //
 // A slug with more than 128 bytes, a "%", a "?" or a slash at its end is an old address, of at most 2,000 bytes: a
 // path, a query after "?", or both. In its canonical form both are decoded and in NFC, and then only these are
-// percent-encoded, in upper case: bytes that are not UTF-8, control and invisible characters, and "%#\"; in the path
+// percent-encoded, in upper case: bytes that are not UTF-8, invisible characters, and "%#\"; in the path
 // also "?", and a plus or a space at its end; in names and values also spaces and "&=+*". Parameters are sorted by name
 // and value, each occurs once, and an empty value has no "=". Changing this breaks compatibility.
 //

@@ -145,10 +145,11 @@ func (v *View) DestinationPolicy() link.DestinationPolicy {
 	return link.DestinationPolicy{OwnDomains: v.Serves}
 }
 
-// Serves reports whether a host and a port, "" for the scheme's own, are those of short links.
+// Serves reports whether a host and a port, "" for the scheme's own, are those of short links. Sites have
+// pages of their own to lead to; the state refuses loops through them.
 func (v *View) Serves(host link.Domain, port string) bool {
-	_, own := v.Domains[host]
-	return own && link.ServesAt(v.BaseURL(host), port)
+	domain, own := v.Domains[host]
+	return own && domain.GetOrigin() == nil && link.ServesAt(v.BaseURL(host), port)
 }
 
 // policyOf is DestinationPolicy for the links of a domain, which also allows the app schemes that

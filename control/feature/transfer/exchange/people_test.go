@@ -416,7 +416,7 @@ func TestDestinationsWithoutScheme(t *testing.T) {
 	}
 }
 
-// TestSite checks that relative destinations need a site.
+// TestSite checks that relative destinations need a site, except in our own formats, which keep them as paths.
 func TestSite(t *testing.T) {
 	t.Parallel()
 	site := &url.URL{Scheme: "https", Host: "www.example.com"}
@@ -426,7 +426,11 @@ func TestSite(t *testing.T) {
 		if len(with) != 2 || !strings.Contains(with[0], "/barn https://www.example.com/places/barn") || !strings.Contains(with[1], "/shop https://example.org/shop") {
 			t.Errorf("%q", with)
 		}
-		if len(without) != 2 || !strings.Contains(without[0], "is relative; specify the site") {
+		want := "is relative; specify the site"
+		if strings.HasPrefix(text, "slug,url") {
+			want = "/barn /places/barn"
+		}
+		if len(without) != 2 || !strings.Contains(without[0], want) {
 			t.Errorf("%q", without)
 		}
 	}
@@ -566,7 +570,7 @@ func TestQueriesOfAddresses(t *testing.T) {
 		rows, _ := read(t, strings.NewReader(text), exchange.Options{})
 		l := rows[0].Link
 		l.Domain = "go.example.com"
-		if problems := l.Normalize(link.DestinationPolicy{}); rows[0].Err == nil && (len(problems) == 0 || problems[0].Field != "slug") {
+		if problems := l.Normalize(link.DestinationPolicy{}); rows[0].Err == nil && len(problems) == 0 && l.Slug != "index.php?id=5" {
 			t.Errorf("%s: %+v, %v", text, l, problems)
 		}
 	}
@@ -783,7 +787,7 @@ func TestMisfits(t *testing.T) {
 	}
 	// Without these, visitors would be redirected to the wrong place, or too
 	// many would be.
-	if want := []string{"state", "not_before", "not_after", "allow", "guard", "quota", "routes", "split", "filters", "live", "week", "page"}; !slices.Equal(omitted, want) {
+	if want := []string{"state", "not_before", "not_after", "allow", "guard", "quota", "routes", "split", "filters", "live", "week", "page", "if_missing"}; !slices.Equal(omitted, want) {
 		t.Errorf("links with these fields are omitted: %q; want %q", omitted, want)
 	}
 }

@@ -26,9 +26,12 @@ type Explanation struct {
 	Number    *ExplainedNumber  `json:"number,omitempty" doc:"Number of this visit to the link; absent when no route depends on it."`
 	Target    *ExplainedTarget  `json:"target,omitempty" doc:"Where the visit would go and how that was chosen; absent when it is not redirected."`
 	App       string            `json:"app,omitempty" doc:"The deep link that opens an app for this visit."`
-	Asks      []string          `json:"asks,omitempty" doc:"Conditions that are assumed to be met here: password, quota."`
+	Asks      []string          `json:"asks,omitempty" doc:"Conditions that are assumed to be met here: password, quota, or missing: the origin answers 404 or 410."`
 	Steps     []ExplainedStep   `json:"steps" doc:"The processing steps that the visit went through."`
 }
+
+// AsksMissing is among Asks if the link applies only where the origin has nothing.
+const AsksMissing = "missing"
 
 // UnknownFacts is the name, among an explanation's facts, of those that the edge knows of no visit.
 const UnknownFacts = "unknown"

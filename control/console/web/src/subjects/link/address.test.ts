@@ -22,6 +22,15 @@ for (const [text, want] of [
 	expect(text, isTable(text), want);
 }
 
+for (const [text, isPath] of [
+	['/new/page?a=1', true],
+	['//host.example', false],
+	['/\\host.example', false],
+	['/old /new', false],
+] as const) {
+	expect(`${text} as a path`, complete(text) === text && !flaw(text), isPath);
+}
+
 const [a, b] = ['https://a.example/tea', 'https://b.example'];
 for (const [text, ...want] of [
 	// URL, title and slug of each row
