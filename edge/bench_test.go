@@ -40,6 +40,10 @@ var paths = []struct {
 	{"split", "/split", "chrome-android", 302},
 	{"forward", "/forward?a=2&c=3&_s=poster-3", "chrome-android", 302},
 	{"prefix", belowDomain + "/docs/a/b", "chrome-android", 302},
+	{"beside-old-addresses", movedDomain + "/plain?utm_source=poster", "chrome-android", 302},
+	{"old-address", movedDomain + "/%E8%8C%B6.php?lang=de&utm_source=poster&id=5", "chrome-android", 302},
+	{"path", movedDomain + "/old/", "chrome-android", 302},
+	{"chain", movedDomain + "/older", "chrome-android", 302},
 	{"app", "/app", "chrome-android", 302},
 	{"app-offered", "/app", "wechat-android", 200},
 	{"card", "/card", "chrome-android", 200},
@@ -103,6 +107,26 @@ func newRichLinks(tb testing.TB, server *edge.Server) {
 		Name: belowDomain, Prefixes: true,
 	})})
 	bindLinkOn(tb, server, belowDomain, "docs/*")
+	newMovedLinks(tb, server)
+}
+
+// movedDomain is a domain with old addresses, and links that lead to paths.
+const movedDomain = "moved.example"
+
+func newMovedLinks(tb testing.TB, server *edge.Server) {
+	tb.Helper()
+	domain := marshal(tb, &feedpb.Domain{Name: movedDomain, AddressForms: []string{"/", "?", "?id&lang"}})
+	change(tb, server, &feedpb.Entry{Bucket: feed.BucketDomains, Key: []byte(movedDomain), Value: domain})
+	for slug, to := range map[link.Slug]string{
+		"plain": destination, "茶.php?id=5&lang=de": destination, "old/": "/new", "older": "/old/",
+	} {
+		record, err := link.EncodeRecord(link.RecordFields{
+			Kind: link.KindRedirect, State: link.StateActive, Status: 302, Destination: to,
+		})
+		check(tb, err)
+		key := link.Key{Domain: movedDomain, Slug: slug}.Bytes()
+		change(tb, server, &feedpb.Entry{Bucket: uint32(link.Bucket(key)), Key: key, Value: record})
+	}
 }
 
 // boundDomain is a domain that binds filters.

@@ -187,7 +187,14 @@ func (a *applier) moveLinkData(flat, target []byte, old, stored *statepb.Link) e
 		}
 	}
 	return errors.Join(
-		a.updateLookups(old.GetDomain(), old, nil), a.moveVersions(flat, target), a.moveCounter(flat, target), a.moveDead(old.GetId(), target),
+		a.updateLookups(
+			old.GetDomain(),
+			old,
+			nil,
+		),
+		a.moveVersions(flat, target),
+		a.moveCounter(flat, target),
+		a.moveDead(old.GetId(), target),
 		a.moveOwner(linkName(old.GetDomain(), old.GetSlug()), linkName(stored.GetDomain(), stored.GetSlug())),
 	)
 }

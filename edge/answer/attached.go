@@ -38,7 +38,8 @@ func withoutAttached(slug []byte) []byte {
 	return bytes.TrimRight(slug, ".,;:!?'\")]}>*_~|/")
 }
 
-// respelled returns a slug without the characters that ask for coloured signs, or, if it has none, with one after each sign that can have one.
+// respelled returns a slug without the characters that ask for coloured signs, or, if it has none, with one after
+// each sign that can have one.
 func respelled(slug []byte) []byte {
 	if !slices.ContainsFunc(slug, func(c byte) bool { return c >= utf8.RuneSelf }) {
 		return slug

@@ -130,7 +130,10 @@ func (s *Session) withoutQuery(ctx context.Context, key link.Key) link.Key {
 	if err != nil {
 		return key
 	}
-	if _, _, err := s.GetTrashedLink(ctx, client.GetTrashedLinkRequest{Domain: key.Domain, Slug: key.Slug}); err == nil {
+	if _, _, err := s.GetTrashedLink(
+		ctx,
+		client.GetTrashedLinkRequest{Domain: key.Domain, Slug: key.Slug},
+	); err == nil {
 		return key
 	}
 	return link.Key{Domain: key.Domain, Slug: slug}

@@ -307,7 +307,39 @@ func flagGroups() []usage.FlagGroup {
 var linkGroups = []usage.FlagGroup{
 	{Title: "Address and labels", Names: []string{"slug", "alias", "domain", "url", "template", "find-or-create", "name", "title", "tag", "campaign"}},
 	{Title: "Access", Names: []string{"allow", "refused", "guard", "password", "filter"}},
-	{Title: "Schedule and limits", Names: []string{"not-before", "not-after", "quota", "when-unsure", "fallback", "state", "ban-reason"}},
-	{Title: "Destinations and redirects", Names: []string{"route", "split", "sticky", "status", "if-missing", "forward-query", "forward-path", "forward-fixed", "default", "utm-source", "utm-medium", "utm-campaign", "utm-term", "utm-content"}},
-	{Title: "Apps and messengers", Names: []string{"ios-link", "android-app", "android-link", "android-fallback", "card-title", "card-text", "card-image"}},
+	{
+		Title: "Schedule and limits",
+		Names: []string{"not-before", "not-after", "quota", "when-unsure", "fallback", "state", "ban-reason"},
+	},
+	{
+		Title: "Destinations and redirects",
+		Names: []string{
+			"route",
+			"split",
+			"sticky",
+			"status",
+			"if-missing",
+			"forward-query",
+			"forward-path",
+			"forward-fixed",
+			"default",
+			"utm-source",
+			"utm-medium",
+			"utm-campaign",
+			"utm-term",
+			"utm-content",
+		},
+	},
+	{
+		Title: "Apps and messengers",
+		Names: []string{
+			"ios-link",
+			"android-app",
+			"android-link",
+			"android-fallback",
+			"card-title",
+			"card-text",
+			"card-image",
+		},
+	},
 }

@@ -59,7 +59,17 @@ func finderOf(foldCase bool, slugs ...link.Slug) func(target string) link.Slug {
 }
 
 func TestFindOldAddress(t *testing.T) {
-	find := finderOf(true, "p?id=5", "p?id=5&lang=de", "p?id=5&lang=de&print", "p?f=1&f=3", "?p=1", "dir/", "dir/?x", "%D6")
+	find := finderOf(
+		true,
+		"p?id=5",
+		"p?id=5&lang=de",
+		"p?id=5&lang=de&print",
+		"p?f=1&f=3",
+		"?p=1",
+		"dir/",
+		"dir/?x",
+		"%D6",
+	)
 	for target, want := range map[string]link.Slug{
 		"/p?id=5":                    "p?id=5",
 		"/P?utm_source=x&id=%35":     "p?id=5",
@@ -120,7 +130,9 @@ func TestMostParametersWin(t *testing.T) {
 
 // Whatever is accepted as an old address is found at its own short URL.
 func FuzzOldAddress(f *testing.F) {
-	for _, seed := range []string{"a/", "?a", "a?b=c&b=d", "%", "%ff?%ff=%80", "a%20", "e%CC%81/", "a?b=+&%2B", "%3F\u0301"} {
+	for _, seed := range []string{
+		"a/", "?a", "a?b=c&b=d", "%", "%ff?%ff=%80", "a%20", "e%CC%81/", "a?b=+&%2B", "%3F\u0301",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, in string) {
@@ -142,7 +154,9 @@ func TestPathDestinations(t *testing.T) {
 		"url":          func(l *link.Link, to string) { l.URL = to },
 		"fallback_url": func(l *link.Link, to string) { l.FallbackURL = to },
 		"refused":      func(l *link.Link, to string) { l.Refused = to },
-		"routes[0].to": func(l *link.Link, to string) { l.Routes = []link.Route{{When: link.When{Hours: "9-17"}, To: to}} },
+		"routes[0].to": func(l *link.Link, to string) {
+			l.Routes = []link.Route{{When: link.When{Hours: "9-17"}, To: to}}
+		},
 		"split.targets[0].url": func(l *link.Link, to string) {
 			l.Split = &link.Split{Targets: []link.Share{{URL: to, Weight: 1}, {URL: "/b", Weight: 1}}}
 		},
@@ -159,7 +173,9 @@ func TestPathDestinations(t *testing.T) {
 		if _, err := l.AppendRecord(nil, nil); err != nil {
 			t.Errorf("%s: %v", field, err)
 		}
-		for _, bad := range []string{"//host", `/\host`, "/%2Fhost", "/%5chost", "/\t/host", "/.//host", "/a/%2E%2e//host"} {
+		for _, bad := range []string{
+			"//host", `/\host`, "/%2Fhost", "/%5chost", "/\t/host", "/.//host", "/a/%2E%2e//host",
+		} {
 			set(&l, bad)
 			if wrong := l.Normalize(policy); len(wrong) != 1 || wrong[0].Field != field {
 				t.Errorf("%s takes %q: %v", field, bad, wrong)

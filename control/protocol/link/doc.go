@@ -43,8 +43,8 @@
 //	     2    1 state          1 active, 2 paused, 3 archived, 4 banned
 //	     3    1 flags          which sections exist, so that accessors can skip the search:
 //	                           bit 0 sections 2 and 3, bit 1 section 5, bit 2 sections 6 to 9 and 25, bit 3
-//	                           sections 10, 11 and 21, bit 4 sections 12, 13 and 19, bit 5 sections 14 to 16; the others
-//	                           are reserved
+//	                           sections 10, 11 and 21, bit 4 sections 12, 13 and 19, bit 5 sections 14 to 16; the
+//	                           others are reserved
 //	     4    2 status         u16: 301, 302, 307 or 308
 //	     6    2 length         u16, bytes in the whole record
 //	     8    8 index          u64, Raft index of the last change

@@ -104,7 +104,12 @@ func checkSlugPath(s string) *FieldError {
 	first, _ := utf8.DecodeRuneInString(s)
 	switch {
 	case len(s) > MaxAddress:
-		return Refuse("slug", s, fmt.Sprintf("is %d bytes long", len(s)), fmt.Sprintf("use at most %d bytes", MaxAddress))
+		return Refuse(
+			"slug",
+			s,
+			fmt.Sprintf("is %d bytes long", len(s)),
+			fmt.Sprintf("use at most %d bytes", MaxAddress),
+		)
 	case path == "": // the bare domain with a query
 		return nil
 	case isBlank(first):
@@ -118,7 +123,12 @@ func checkSlugPath(s string) *FieldError {
 	}
 	for segment := range strings.SplitSeq(strings.TrimSuffix(path, "/"), "/") {
 		if segment == "" || segment == "." || segment == ".." {
-			return Refuse("slug", s, fmt.Sprintf("has a segment %q, which browsers remove", segment), "give every segment a name")
+			return Refuse(
+				"slug",
+				s,
+				fmt.Sprintf("has a segment %q, which browsers remove", segment),
+				"give every segment a name",
+			)
 		}
 	}
 	return nil

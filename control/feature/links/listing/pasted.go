@@ -17,7 +17,8 @@ func (s Source) pastedLink(text string, query state.LinkQuery) (*link.Link, erro
 	if query.After != 0 || query.Dead || query.Chained {
 		return nil, nil
 	}
-	for _, key := range slices.Concat(shortURLKeys(s.View, text), shortURLKeys(s.View, strings.Trim(text, aroundURLs))) {
+	trimmed := strings.Trim(text, aroundURLs)
+	for _, key := range append(shortURLKeys(s.View, text), shortURLKeys(s.View, trimmed)...) {
 		l, err := state.GetLink(s.Reader, key)
 		if err != nil {
 			return nil, err

@@ -570,7 +570,10 @@ func TestQueriesOfAddresses(t *testing.T) {
 		rows, _ := read(t, strings.NewReader(text), exchange.Options{})
 		l := rows[0].Link
 		l.Domain = "go.example.com"
-		if problems := l.Normalize(link.DestinationPolicy{}); rows[0].Err == nil && len(problems) == 0 && l.Slug != "index.php?id=5" {
+		if problems := l.Normalize(
+			link.DestinationPolicy{},
+		); rows[0].Err == nil && len(problems) == 0 &&
+			l.Slug != "index.php?id=5" {
 			t.Errorf("%s: %+v, %v", text, l, problems)
 		}
 	}
@@ -787,7 +790,24 @@ func TestMisfits(t *testing.T) {
 	}
 	// Without these, visitors would be redirected to the wrong place, or too
 	// many would be.
-	if want := []string{"state", "not_before", "not_after", "allow", "guard", "quota", "routes", "split", "filters", "live", "week", "page", "if_missing"}; !slices.Equal(omitted, want) {
+	if want := []string{
+		"state",
+		"not_before",
+		"not_after",
+		"allow",
+		"guard",
+		"quota",
+		"routes",
+		"split",
+		"filters",
+		"live",
+		"week",
+		"page",
+		"if_missing",
+	}; !slices.Equal(
+		omitted,
+		want,
+	) {
 		t.Errorf("links with these fields are omitted: %q; want %q", omitted, want)
 	}
 }

@@ -70,7 +70,10 @@
 		const { data, error } = await settle(api.GET('/v1/links/{domain}/{slug}', { params: { path } }));
 		if (
 			data
-				? data.id !== link?.id || data.revision !== link.revision || !data.dead !== !link.dead || !data.chain !== !link.chain
+				? data.id !== link?.id ||
+					data.revision !== link.revision ||
+					!data.dead !== !link.dead ||
+					!data.chain !== !link.chain
 				: statusOf(error) === 404
 		) {
 			link = data;
