@@ -53,6 +53,7 @@ func (s *Server) newOrigins() *site.Proxy {
 			return cluster
 		},
 		MaxOpen: maxConnections() / 2, // each needs a descriptor beside its visitor's
+		Report:  s.notePassed,
 		Logger:  s.loggerOf("site"),
 	})
 }

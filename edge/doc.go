@@ -4,6 +4,7 @@
 // How a visit is answered, and where its status is chosen, is in package answer. This package has three doors to it:
 // fasthttp (door.go), the loops of io_uring (onloop.go), and net/http for domains with an origin (sitedoor.go), to
 // which sorted.go moves their connections. Package site passes requests to origins, package replica has what the feed
-// brings, package lease the visits that are leased for quotas, and package clicks counts clicks. start.go puts them
-// together, and handover.go is an upgrade without dropped visits.
+// brings, package lease the visits that are leased for quotas, package clicks counts clicks, and package missing
+// the 404s of origins. start.go puts them together,
+// and handover.go is an upgrade without dropped visits.
 package edge

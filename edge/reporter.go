@@ -30,6 +30,7 @@ var _ interface {
 	feed.Salvager
 	feed.Observer
 	feed.ClickWaiter
+	feed.AddressTrier
 } = (*reporter)(nil)
 
 // Boot implements feed.Reporter.

@@ -22,6 +22,7 @@ import (
 	"suodi/edge/clicks"
 	"suodi/edge/lease"
 	"suodi/edge/limit"
+	"suodi/edge/missing"
 	"suodi/edge/replica"
 	"suodi/edge/sales"
 	"suodi/edge/site"
@@ -52,6 +53,7 @@ type Server struct {
 	leases    *lease.Leases
 	clicks    *clicks.Recorder // nil: clicks are off, and none are left to send
 	sales     *sales.Queue
+	missing   *missing.Tally
 	log       *accessLog // nil: no access log
 	metrics   *metrics
 	registry  *prometheus.Registry

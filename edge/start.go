@@ -17,6 +17,7 @@ import (
 	"suodi/edge/cert"
 	"suodi/edge/lease"
 	"suodi/edge/limit"
+	"suodi/edge/missing"
 	"suodi/edge/replica"
 	"suodi/edge/table"
 	"suodi/wasm"
@@ -117,6 +118,7 @@ func (s *Server) prepare() error {
 		return err
 	}
 	s.answerer = s.newAnswerer()
+	s.missing = missing.NewTally()
 	s.origins = s.newOrigins()
 	s.sites = s.newSiteDoor()
 	s.reporter = &reporter{Replica: s.replica, server: s, bootID: rand.Uint64()}
@@ -247,6 +249,7 @@ func (s *Server) run(takesOver bool) {
 		s.owned.Go(func() { s.clicks.Run(ctx) })
 	}
 	s.owned.Go(func() { s.sales.Run(ctx) })
+	s.owned.Go(func() { s.missing.Run(ctx, &s.collector, s.loggerOf("missing")) })
 	s.owned.Go(func() { s.answerer.Run(ctx) })
 	s.owned.Go(func() {
 		if err := s.country.Run(ctx); err != nil {

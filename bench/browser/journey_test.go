@@ -39,6 +39,8 @@ func TestBrowser(t *testing.T) {
 		{"rare steps", desk, rareSteps},
 		{"example", desk, exampleShop},
 		{"example", phone.in("zh"), exampleShop},
+		{"move a site", desk, moveSite},
+		{"move a site", phone.in("zh"), moveSite},
 		{"read only", desk, readOnly},
 		{"change rules", look{width: 1440, height: 950, language: "en", dark: true}, changeRules},
 		{"change rules", phone.in("zh"), changeRules},

@@ -175,8 +175,8 @@ var houseRules = append(featureRules(), []forbidden{
 
 // features are the folders of control/feature, in the order in which they may use each other.
 var features = []string{
-	"links", "stats", "transfer", "filters", "domains", "groups", "campaigns", "customers", "kits", "partners",
-	"people", "webhooks", "fleet",
+	"links", "stats", "transfer", "filters", "domains", "sites", "groups", "campaigns", "customers", "kits",
+	"partners", "people", "webhooks", "fleet",
 }
 
 // featurePackages returns the packages with the features' handlers.

@@ -192,6 +192,23 @@ var asked = []struct {
 
 	{id: "list-domains", method: "GET", path: "/v1/domains"},
 	{id: "get-domain", method: "GET", path: "/v1/domains/go.example.com"},
+	{id: "put-domain", method: "PUT", path: "/v1/domains/site.example", body: `{"origin":"https://origin.example"}`},
+	{id: "put-sitemap", method: "PUT", path: "/v1/sites/site.example/sitemap", body: "/new\n"},
+	{id: "list-missing-paths", method: "GET", path: "/v1/sites/site.example/missing"},
+	{
+		id: "redirect-missing-paths", method: "POST", path: "/v1/sites/site.example/redirects",
+		body: `{"redirects":[{"from":"/old","to":"/new"}]}`,
+	},
+	{
+		id:     "undo-path-redirects",
+		method: "POST",
+		path:   "/v1/sites/site.example/redirects/undo",
+		body:   `{"undo":"{undo}"}`,
+	},
+	{
+		id: "check-site-addresses", method: "POST", path: "/v1/sites/site.example/check",
+		body: `{"addresses":["/old"]}`, fails: 503,
+	},
 	{id: "check-domain", method: "GET", path: "/v1/domains/none.example/check", fails: 404},
 	{id: "put-domain-file", method: "PUT", path: "/v1/domains/go.example.com/files/apple-app-site-association", body: `{}`},
 	{id: "list-domain-files", method: "GET", path: "/v1/domains/go.example.com/files"},

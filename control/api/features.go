@@ -13,6 +13,7 @@ import (
 	"suodi/control/feature/links"
 	"suodi/control/feature/partners"
 	"suodi/control/feature/people"
+	"suodi/control/feature/sites"
 	"suodi/control/feature/stats"
 	"suodi/control/feature/transfer"
 	"suodi/control/feature/webhooks"
@@ -24,6 +25,7 @@ type features struct {
 	stats     *stats.Service
 	transfer  *transfer.Service
 	domains   *domains.Service
+	sites     *sites.Service
 	filters   *filters.Service
 	groups    *groups.Service
 	campaigns *campaigns.Service
@@ -44,6 +46,7 @@ func newFeatures(core *endpoint.Core, config Config, permitted func(auth.Grant) 
 	f.transfer = transfer.New(core, f.links, transfer.Config{Node: config.Node, Transport: config.Named, Agent: agent})
 	f.filters = filters.New(core, filters.Config{Runner: config.Runner, Patience: config.ForecastPatience})
 	f.domains = domains.New(core, f.filters.Guard)
+	f.sites = sites.New(core, f.links)
 	f.groups = groups.New(core, f.links)
 	f.links.UseGroups(f.groups)
 	f.campaigns = campaigns.New(core, f.stats)
@@ -66,6 +69,7 @@ func (s *service) registerAll(to *endpoint.Operations) {
 	s.stats.Register(to)
 	s.transfer.Register(to)
 	s.domains.Register(to)
+	s.sites.Register(to)
 	s.filters.Register(to)
 	s.groups.Register(to)
 	s.campaigns.Register(to)

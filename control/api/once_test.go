@@ -14,6 +14,9 @@ var once = []struct{ id, method, path, body string }{
 	{"update-domain", "PATCH", "/v1/domains/b.example", `{"page_name":"B"}`},
 	{"put-domain-file", "PUT", "/v1/domains/b.example/files/apple-app-site-association", `{}`},
 	{"delete-domain-file", "DELETE", "/v1/domains/b.example/files/apple-app-site-association", ""},
+	{"put-domain", "PUT", "/v1/domains/site.example", `{"origin":"https://origin.example"}`},
+	{"delete-missing-paths", "DELETE", "/v1/sites/site.example/missing", ""},
+	{"delete-sitemap", "DELETE", "/v1/sites/site.example/sitemap", ""},
 	{"create-link", "POST", "/v1/links", `{"url":"https://example.org/"}`},
 	{"create-link", "POST", "/v1/links", `{"slug":"a","url":"https://example.org/"}`},
 	{"create-links", "POST", "/v1/links/batch", `{"links":[{"url":"https://example.org/"},{"slug":"b","url":"https://example.org/"}]}`},
@@ -101,6 +104,9 @@ var notOnce = map[string]string{
 	"create-session": "is shown once", "create-session-code": "is shown once", "end-session": "is idempotent", "confirm-session": "is possible once",
 	"import-conversions": "counts each order once", "delete-share": "is idempotent", "read-share": "changes nothing", "read-partner": "changes nothing", "create-customer-links": "adds each customer once", "pay-partner": "pays nothing twice", "judge-commission": "needs an order",
 	"adopt-share": "is idempotent", "undo-conversion-import": "is idempotent",
+	"put-sitemap": "is idempotent", "check-site-addresses": "is idempotent", "undo-path-redirects": "is idempotent",
+	"redirect-missing-paths": "makes each redirect once",
+
 	"export-kit": "changes nothing", "delete-kit-use": "is possible once",
 	"decode-guest-qr":   "changes nothing",
 	"create-guest-link": "needs a domain that is open to guests", "create-report": "adds to the reports of the link", "delete-report": "is idempotent",
@@ -133,6 +139,8 @@ func contentType(id string) string {
 		return "image/gif"
 	case "put-domain-file", "put-blocklist", "put-list":
 		return "text/plain"
+	case "put-sitemap":
+		return "application/octet-stream"
 	case "import-links", "import-conversions":
 		return "text/csv"
 	}

@@ -34,6 +34,7 @@ var tagDescriptions = map[string]string{
 	"certificates": "TLS certificates of domains, and the authority that issues them.",
 	"clicks":       "Visits, counted by link, day and property.",
 	"cluster":      "Control nodes, their identities and backups.",
+	"sites":        "Moving a domain with an origin to new paths: what is missing, redirects for it, and checks.",
 	"conversions":  "Orders, sign-ups and other results of visits, as your systems report them.",
 	"customers":    "Customers, sorted into tiers by how often they come back.",
 	"domains":      "Domains of short links, with their settings and files.",

@@ -93,6 +93,15 @@ var scopeOf = map[string]need{
 	"put-domain":    administer,
 	"update-domain": administer,
 
+	// The paths of a site belong to no space: who sees only some links of its domain does not see them.
+	"list-missing-paths":     needs(auth.ClicksRead).forDomains(),
+	"delete-missing-paths":   needs(auth.LinksWrite).forDomains(),
+	"redirect-missing-paths": needs(auth.LinksWrite).forDomains(),
+	"undo-path-redirects":    needs(auth.LinksWrite).forDomains(),
+	"put-sitemap":            needs(auth.LinksWrite).forDomains(),
+	"delete-sitemap":         needs(auth.LinksWrite).forDomains(),
+	"check-site-addresses":   needs(auth.LinksWrite).forDomains(),
+
 	"check-domain":       administer,
 	"list-domain-files":  administer,
 	"get-domain-file":    administer,

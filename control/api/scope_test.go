@@ -206,6 +206,14 @@ var rights = map[string]right{
 	"put-guard":            {"admin", "no"},
 	"put-chain":            {"filters:push", "no"},
 
+	"list-missing-paths":     {"clicks:read", "token"},
+	"delete-missing-paths":   {"links:write", "token"},
+	"redirect-missing-paths": {"links:write", "token"},
+	"undo-path-redirects":    {"links:write", "token"},
+	"put-sitemap":            {"links:write", "token"},
+	"delete-sitemap":         {"links:write", "token"},
+	"check-site-addresses":   {"links:write", "token"},
+
 	"check-domain":       {"admin", "no"},
 	"list-domain-files":  {"admin", "no"},
 	"get-domain-file":    {"admin", "no"},

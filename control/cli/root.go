@@ -31,6 +31,7 @@ import (
 	"suodi/control/cli/partners"
 	"suodi/control/cli/people"
 	"suodi/control/cli/platforms"
+	"suodi/control/cli/sites"
 	"suodi/control/cli/stats"
 	"suodi/control/cli/tokens"
 	"suodi/control/cli/transfer"
@@ -125,6 +126,7 @@ Exit codes: 0 success, 1 failure, 2 invalid command line.`)
 		live.Command(c),
 		weeks.Command(c),
 		domains.Command(c),
+		sites.Command(c),
 		links.TemplateCommand(c),
 		links.QRCommand(c),
 		transfer.ImportCommand(c),

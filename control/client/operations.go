@@ -223,6 +223,21 @@ func (c *Client) CheckFilter(ctx context.Context, r CheckFilterRequest) (*CheckF
 	return fetch[CheckFilterResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/filters/" + url.PathEscape(r.Name) + "/check", Body: r.Body, Safe: true})
 }
 
+// CheckSiteAddressesRequest holds the parameters of CheckSiteAddresses.
+type CheckSiteAddressesRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	Body   CheckAddressesInput
+}
+
+// CheckSiteAddresses is POST /v1/sites/{domain}/check: follow old addresses through an
+// edge and the origin. An edge answers each as it would a browser, and asks the origin
+// where no link or rule applies. No click is counted, and other hosts are not
+// requested. Paths that end in a 404 are added to the site's missing paths.
+func (c *Client) CheckSiteAddresses(ctx context.Context, r CheckSiteAddressesRequest) (*CheckAddressesResult, *Response, error) {
+	return fetch[CheckAddressesResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/check", Body: r.Body, NoKey: true, Repeatable: true, Endless: true})
+}
+
 // ConfirmSessionRequest holds the parameters of ConfirmSession.
 type ConfirmSessionRequest struct {
 	// The session's id.
@@ -701,6 +716,23 @@ func (c *Client) DeleteLiveSlot(ctx context.Context, r DeleteLiveSlotRequest) (*
 	return fetch[LiveCode](ctx, c, Call{Method: http.MethodDelete, Path: "/v1/live-codes/" + url.PathEscape(string(r.Domain)) + "/" + url.PathEscape(string(r.Slug)) + "/slots/" + strconv.Itoa(r.Slot), IfMatch: r.IfMatch, Change: r.Change})
 }
 
+// DeleteMissingPathsRequest holds the parameters of DeleteMissingPaths.
+type DeleteMissingPathsRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+}
+
+// DeleteMissingPaths is DELETE /v1/sites/{domain}/missing: forget which of a site's
+// paths were requested. Forgets the paths that answered 404 and those that answered
+// 200. The sitemap and redirects stay.
+func (c *Client) DeleteMissingPaths(ctx context.Context, r DeleteMissingPathsRequest) (*Response, error) {
+	return c.Do(ctx, Call{Method: http.MethodDelete, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/missing", Change: r.Change}, nil)
+}
+
 // DeletePartnerRequest holds the parameters of DeletePartner.
 type DeletePartnerRequest struct {
 	// Name of the partner: lower-case letters, digits, - and _, starting with a letter.
@@ -779,6 +811,22 @@ type DeleteShareRequest struct {
 // DeleteShare is DELETE /v1/shares/{name}: stop sharing results.
 func (c *Client) DeleteShare(ctx context.Context, r DeleteShareRequest) (*Response, error) {
 	return c.Do(ctx, Call{Method: http.MethodDelete, Path: "/v1/shares/" + url.PathEscape(r.Name), IfMatch: r.IfMatch, Change: r.Change}, nil)
+}
+
+// DeleteSitemapRequest holds the parameters of DeleteSitemap.
+type DeleteSitemapRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+}
+
+// DeleteSitemap is DELETE /v1/sites/{domain}/sitemap: delete the sitemap that was
+// handed in.
+func (c *Client) DeleteSitemap(ctx context.Context, r DeleteSitemapRequest) (*Response, error) {
+	return c.Do(ctx, Call{Method: http.MethodDelete, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/sitemap", Change: r.Change}, nil)
 }
 
 // DeleteSpaceRequest holds the parameters of DeleteSpace.
@@ -2603,6 +2651,25 @@ func (c *Client) ListLiveCodes(ctx context.Context) (*ListLiveCodesResult, *Resp
 	return fetch[ListLiveCodesResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/live-codes"})
 }
 
+// ListMissingPathsRequest holds the parameters of ListMissingPaths.
+type ListMissingPathsRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	// Only paths whose suggestion is sure.
+	Sure bool `query:"sure"`
+	// Number of paths to skip.
+	Offset int `query:"offset"`
+	// Maximum number of paths.
+	Limit int `query:"limit"`
+}
+
+// ListMissingPaths is GET /v1/sites/{domain}/missing: list the paths that a site's
+// origin answers with 404, with suggestions. Lists the paths that were requested in the
+// last 30 days, and that nothing redirects. These requests are not clicks.
+func (c *Client) ListMissingPaths(ctx context.Context, r ListMissingPathsRequest) (*ListMissingPathsResult, *Response, error) {
+	return fetch[ListMissingPathsResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/missing", Query: query(r)})
+}
+
 // ListOwnershipsRequest holds the parameters of ListOwnerships.
 type ListOwnershipsRequest struct {
 	// Only objects that this declaration owns.
@@ -3403,6 +3470,22 @@ func (c *Client) PutProvider(ctx context.Context, r PutProviderRequest) (*Provid
 	return fetch[Provider](ctx, c, Call{Method: http.MethodPut, Path: "/v1/providers/" + url.PathEscape(r.Name), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
+// PutSitemapRequest holds the parameters of PutSitemap.
+type PutSitemapRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	Body   Content
+}
+
+// PutSitemap is PUT /v1/sites/{domain}/sitemap: hand in the sitemap of a site's new
+// pages, for suggestions. Replaces the earlier one. The body is XML, or text with an
+// address on each line, and may be gzipped. Several sitemaps may follow each other, and
+// must if there is an index among them: nothing is fetched. At most 500,000 addresses,
+// 64 MiB as it is sent, and 512 MiB unpacked.
+func (c *Client) PutSitemap(ctx context.Context, r PutSitemapRequest) (*PutSitemapResult, *Response, error) {
+	return fetch[PutSitemapResult](ctx, c, Call{Method: http.MethodPut, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/sitemap", Body: r.Body, NoKey: true, Repeatable: true, Endless: true})
+}
+
 // PutSpaceRequest holds the parameters of PutSpace.
 type PutSpaceRequest struct {
 	// Name of the space: lower-case letters, digits, - and _, starting with a letter.
@@ -3626,6 +3709,22 @@ type RedeliverDeliveryRequest struct {
 // redeliver the event of a delivery.
 func (c *Client) RedeliverDelivery(ctx context.Context, r RedeliverDeliveryRequest) (*Response, error) {
 	return c.Do(ctx, Call{Method: http.MethodPost, Path: "/v1/webhooks/" + url.PathEscape(r.Name) + "/deliveries/" + strconv.Itoa(r.Number) + "/redeliver", Change: r.Change}, nil)
+}
+
+// RedirectMissingPathsRequest holds the parameters of RedirectMissingPaths.
+type RedirectMissingPathsRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	Change Change
+	Body   RedirectPathsInput
+}
+
+// RedirectMissingPaths is POST /v1/sites/{domain}/redirects: redirect missing paths;
+// each fails independently. Creates links with the status 301 and the tag moved, which
+// pass the visitor's query on. One for a path that was requested with parameters
+// applies only if the origin answers 404 or 410.
+func (c *Client) RedirectMissingPaths(ctx context.Context, r RedirectMissingPathsRequest) (*RedirectedPaths, *Response, error) {
+	return fetch[RedirectedPaths](ctx, c, Call{Method: http.MethodPost, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/redirects", Change: r.Change, Body: r.Body, NoKey: true, Endless: true})
 }
 
 // RemoveEdgeRequest holds the parameters of RemoveEdge.
@@ -4059,6 +4158,21 @@ type UndoLiveSlotCodeRequest struct {
 // the code that was replaced.
 func (c *Client) UndoLiveSlotCode(ctx context.Context, r UndoLiveSlotCodeRequest) (*SlotView, *Response, error) {
 	return fetch[SlotView](ctx, c, Call{Method: http.MethodPost, Path: "/v1/live-codes/" + url.PathEscape(string(r.Domain)) + "/" + url.PathEscape(string(r.Slug)) + "/slots/" + strconv.Itoa(r.Slot) + "/undo", IfMatch: r.IfMatch, Change: r.Change})
+}
+
+// UndoPathRedirectsRequest holds the parameters of UndoPathRedirects.
+type UndoPathRedirectsRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	Change Change
+	Body   UndoRedirectsInput
+}
+
+// UndoPathRedirects is POST /v1/sites/{domain}/redirects/undo: take back redirects of
+// missing paths. Deletes the links for good and releases their slugs, so that the
+// origin gets these paths again.
+func (c *Client) UndoPathRedirects(ctx context.Context, r UndoPathRedirectsRequest) (*UndoneRedirects, *Response, error) {
+	return fetch[UndoneRedirects](ctx, c, Call{Method: http.MethodPost, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/redirects/undo", Change: r.Change, Body: r.Body, NoKey: true, Repeatable: true, Endless: true})
 }
 
 // UpdateCampaignRequest holds the parameters of UpdateCampaign.

@@ -497,6 +497,16 @@ type ChangedRequest struct {
 	UserAgent string `json:"user_agent"`
 }
 
+type CheckAddressesInput struct {
+	// Old addresses, each a path with its query.
+	Addresses []string `json:"addresses"`
+}
+
+type CheckAddressesResult struct {
+	// One for each, in order.
+	Addresses []CheckedAddress `json:"addresses"`
+}
+
 type CheckBlockedResult struct {
 	// Response to visits: refuse or ban; empty: visitors are redirected.
 	Action string `json:"action"`
@@ -546,6 +556,21 @@ type CheckFilterResult struct {
 	Verdict *Trial `json:"verdict,omitempty"`
 	// Conditions that are never true, with their locations.
 	Warnings []FieldError `json:"warnings"`
+}
+
+type CheckedAddress struct {
+	Address string `json:"address"`
+	// Why there was none, such as unreachable or timeout.
+	Error string `json:"error,omitempty"`
+	// Status of the last answer; absent: there was none.
+	Status int `json:"status,omitempty"`
+	// ok: at a page or on another host, after one redirect at most. gone: at a 410.
+	// missing: at a 404. chain: at a page, after several redirects. loop: nowhere. failed:
+	// at another error, or without an answer. One of ok, gone, missing, chain, loop,
+	// failed.
+	Verdict string `json:"verdict"`
+	// Where the visitor is redirected to, in order.
+	Via []string `json:"via,omitempty"`
 }
 
 type Choice struct {
@@ -2783,6 +2808,21 @@ type ListLiveCodesResult struct {
 	Presets []Preset `json:"presets"`
 }
 
+type ListMissingPathsResult struct {
+	// Whether further paths follow at offset + limit.
+	More bool `json:"more"`
+	// Number of pages that suggestions were looked for among.
+	Pages int `json:"pages"`
+	// First those that most people have asked for. Those that rules redirect by now are
+	// left out, so a page may be short.
+	Paths []MissingPath `json:"paths"`
+	// Absent: none was handed in.
+	Sitemap *Sitemap `json:"sitemap,omitempty"`
+	// How many of all missing paths have a sure suggestion. Beyond this page, it includes
+	// those that rules redirect by now.
+	Sure int `json:"sure"`
+}
+
 type ListOwnershipsResult struct {
 	// Cursor for the next page; absent on the last.
 	NextCursor string `json:"next_cursor,omitempty"`
@@ -3075,6 +3115,23 @@ type Me struct {
 	Roles    []RoleFields `json:"roles"`
 	Scopes   []string     `json:"scopes"`
 	TimeZone string       `json:"time_zone,omitempty"`
+}
+
+type MissingPath struct {
+	// Requests by crawlers and other programs since first_at, at least.
+	Bots int `json:"bots"`
+	// A check of old addresses has ended here.
+	Checked bool      `json:"checked,omitempty"`
+	FirstAt time.Time `json:"first_at"`
+	LastAt  time.Time `json:"last_at"`
+	// Without its query. Letters are not percent-encoded.
+	Path string `json:"path"`
+	// Requests by people since first_at, at least.
+	People int `json:"people"`
+	// Up to three frequent ones.
+	Referrers []PathReferrer `json:"referrers"`
+	// Absent: no page is alike, or the path cannot be a link.
+	Suggestion *PathSuggestion `json:"suggestion,omitempty"`
 }
 
 type NewCode struct {
@@ -3606,6 +3663,35 @@ type PatchMeInput struct {
 	TimeZone Patch[string] `json:"time_zone,omitzero"`
 }
 
+type PathRedirect struct {
+	// A path, without a query.
+	From string `json:"from"`
+	// A path, or any other destination.
+	To string `json:"to"`
+}
+
+type PathReferrer struct {
+	// Host of another site, or path of one of the site's own pages.
+	Name string `json:"name"`
+	// At least.
+	Visits int `json:"visits"`
+}
+
+type PathSuggestion struct {
+	// same_path: it differs only in case, separators, a slash at the end or an ending such
+	// as .html. same_name: it is the only page with this last segment. several: other pages
+	// have that too. common_name: that is one word, or only numbers. other_section: it is
+	// in another section, year or language. no_sitemap: pages that nobody has visited may
+	// have it too. query: the path was requested with parameters. alike: it only shares
+	// words or letters. One of same_path, same_name, several, common_name, other_section,
+	// no_sitemap, query, alike.
+	Reason string `json:"reason"`
+	// Whether the reason is same_path or same_name.
+	Sure bool `json:"sure"`
+	// The most alike path that has lately answered 200, or is in the sitemap.
+	To string `json:"to"`
+}
+
 type PayInput struct {
 	// When you looked at the amount due: commissions that became payable later are left
 	// out. Default: now.
@@ -3951,6 +4037,16 @@ type PutProviderInput struct {
 	TrustAddresses *bool `json:"trust_addresses,omitempty"`
 }
 
+type PutSitemapResult struct {
+	// The other host that all addresses are on, as on a site in preparation. Their paths
+	// were stored.
+	Host string `json:"host,omitempty"`
+	// Number of paths that were stored.
+	Pages int `json:"pages"`
+	// Number of addresses that are on other hosts, have a query, or are invalid.
+	Skipped int `json:"skipped"`
+}
+
 type PutSlotInput struct {
 	// Whether the code is for a different group; if so, the count starts again at 0.
 	Another *bool `json:"another,omitempty"`
@@ -4114,6 +4210,37 @@ type RecordPostInput struct {
 	Skipped *bool `json:"skipped,omitempty"`
 	// Slug of the link with the weekly schedule; it must be on the same domain.
 	Week string `json:"week"`
+}
+
+type RedirectPathsInput struct {
+	// The undo of your last request, if this one goes on with it: the new one then takes
+	// back both.
+	Continues *string `json:"continues,omitempty"`
+	// The redirects to make.
+	Redirects []PathRedirect `json:"redirects,omitempty"`
+	// In place of redirects: take the suggestions that are sure, up to 10,000.
+	Sure *bool `json:"sure,omitempty"`
+}
+
+type RedirectProblem struct {
+	Detail string `json:"detail"`
+	From   string `json:"from"`
+}
+
+type RedirectedPaths struct {
+	// Number of redirects that were refused.
+	Failed int `json:"failed"`
+	// With sure: number of sure suggestions beyond the 10,000. Send the request again for
+	// them.
+	Left int `json:"left"`
+	// Number of redirects that were made.
+	Made int `json:"made"`
+	// Why the first 100 of them were.
+	Problems []RedirectProblem `json:"problems"`
+	// The first 100 of them.
+	Redirects []PathRedirect `json:"redirects"`
+	// What takes these redirects back; absent: none was made.
+	Undo string `json:"undo,omitempty"`
 }
 
 type Refunds struct {
@@ -4513,6 +4640,13 @@ type SignSlotResult struct {
 	Token string `json:"token"`
 }
 
+type Sitemap struct {
+	// When it was handed in.
+	At time.Time `json:"at"`
+	// Number of its paths.
+	Pages int `json:"pages"`
+}
+
 type SkippedOrders struct {
 	// Number of orders, or of rows that belong to none.
 	Count int `json:"count"`
@@ -4901,9 +5035,21 @@ type URLMove struct {
 	To string `json:"to"`
 }
 
+type UndoRedirectsInput struct {
+	// What making the redirects has returned.
+	Undo string `json:"undo"`
+}
+
 type UndoneKit struct {
 	// Links and campaigns that were kept because somebody has changed them since.
 	Left []string `json:"left"`
+}
+
+type UndoneRedirects struct {
+	// Number of links that stay, because they have been changed since.
+	Kept int `json:"kept"`
+	// Number of links that were deleted.
+	Removed int `json:"removed"`
 }
 
 type UnknownText struct {

@@ -85,6 +85,7 @@ const (
 	RecipientsVersion  = 8 // campaigns have their own recipients; waiting reports to former ones are withdrawn
 	formerTopicVersion = 8 // live codes know the former names of their topics
 	OrderImportVersion = 8 // imports of orders are recorded and can be undone; they cancel orders and name partners
+	MoveVersion        = 8 // the missing paths, pages and sitemaps of sites are kept
 	GuardVersion       = 8 // risky changes raise events, and may need a confirmation from everybody
 	haltedVersion      = 8 // the first rollback after a halted canary leaves the version in force
 	answersVersion     = 8 // filters have answers, see all paths and read full versions; lists may hold parts of texts

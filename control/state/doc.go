@@ -7,7 +7,7 @@
 //
 // It is one package, because subjects change each other within one entry, and the order in which they do decides the
 // stored bytes. machine.go applies an entry, and operation.go says what an operation is. Most other files begin with
-// their subject: link, visit, group, click, import, domain, campaign, sale, filter, blocklist, webhook, people,
+// their subject: link, visit, group, click, import, domain, site, campaign, sale, filter, blocklist, webhook, people,
 // mandate, audit, search or cluster.
 //
 // # Cluster version
@@ -58,6 +58,11 @@
 //	$ j id(8) s id(16)        SaleBefore        what undoing that import restores
 //	$ j id(8) t number(4)     CustomerBefore
 //	= name                    rev Partner
+//	/ domain 00 m bucket(2) path feed.MissingPath that the site's origin answered with 404
+//	/ domain 00 p bucket(2) path feed.MissingPath that it answered with 200: how often, and when last
+//	/ domain 00 v             rev               at which such a page was last added or removed
+//	/ domain 00 s             Sitemap           that was handed in
+//	/ domain 00 t id(8) part(1) its paths, as package sitemap packs them
 //	d name 00 path            rev feed.DomainFile served by a domain at a path
 //	p name                    number(8)         number of a domain's links that match paths below their slugs
 //	p name 00 link.Form       number(8)         number of its old addresses of that form

@@ -44,6 +44,9 @@ func (a *applier) putDomain(op *statepb.PutDomain) (*statepb.Outcome, error) {
 		}
 	}
 	delete(a.folding, d.GetName())
+	if old.GetOrigin() != nil && d.GetOrigin() == nil {
+		a.forgetSite(d.GetName())
+	}
 	if len(domains) == 0 || old.GetDefault() {
 		d.Default = true
 	}

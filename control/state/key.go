@@ -68,6 +68,7 @@ const (
 	prefixShare         = '&'
 	prefixKitUse        = '+'
 	prefixPartner       = '='
+	prefixSite          = '/' // with a domain, and one of the tables in sitepath.go
 	prefixSale          = '$' // with one of the tables in sale.go
 )
 

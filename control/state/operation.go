@@ -69,7 +69,7 @@ type operationTable = map[protoreflect.Name]*operation
 // operationTables are the tables of all subjects. A test holds that each operation is in exactly one.
 var operationTables = []operationTable{
 	linkOperations, groupOperations, clickOperations, importOperations, domainOperations, campaignOperations,
-	saleOperations, filterOperations, webhookOperations, peopleOperations, clusterOperations,
+	saleOperations, filterOperations, webhookOperations, peopleOperations, clusterOperations, siteOperations,
 }
 
 // operations has a row for every operation.

@@ -111,14 +111,21 @@ func TestSumSales(t *testing.T) {
 		if sum.Slug != "1" || sum.GetOrders() != 30 || sum.GetUnconfirmed() != 10 || sum.GetValue() != 900_000 || sum.GetCurrency() != "EUR" {
 			t.Errorf("sum: %v", sum)
 		}
-		err = state.EachSaleSum(r, today-6, today, func(of link.Key) (bool, error) { return of.Slug == "1", nil }, func(_ link.Key, day clicks.Day, one *statepb.SaleSum) error {
-			daily[day+6-today].Orders -= one.GetOrders()
-			for class, n := range one.GetDelays() {
-				sum.Delays[class] -= n
-			}
-			return nil
-		})
-		if slices.Max(sum.GetDelays()) != 0 || slices.ContainsFunc(daily, func(of state.DaySum) bool { return of.Orders != 0 || of.ByBots != 0 }) {
+		err = state.EachSaleSum(
+			r,
+			today-6,
+			today,
+			func(of link.Key) (bool, error) { return of.Slug == "1", nil },
+			func(_ link.Key, day clicks.Day, one *statepb.SaleSum) error {
+				daily[day+6-today].Orders -= one.GetOrders()
+				for class, n := range one.GetDelays() {
+					sum.Delays[class] -= n
+				}
+				return nil
+			},
+		)
+		if slices.Max(sum.GetDelays()) != 0 ||
+			slices.ContainsFunc(daily, func(of state.DaySum) bool { return of.Orders != 0 || of.ByBots != 0 }) {
 			t.Errorf("left are %v, %v", sum.GetDelays(), daily)
 		}
 		return err

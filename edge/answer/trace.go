@@ -28,6 +28,7 @@ type trace struct {
 
 	assumed *feedpb.ExplainVisit // what the control plane asks about; nil if a visitor's header asks
 	address netip.Addr           // replaces the request's if it is valid
+	isTrial bool                 // the response stays what it is: see Try
 	refused bool                 // too many visits are being explained
 }
 
@@ -101,7 +102,7 @@ func (a *Answerer) startTrace(header []byte) *trace {
 
 // endTrace answers with the explanation, unless the visit was over a rate limit, which is checked before all else.
 func (v *visit) endTrace() {
-	if v.outcome != outcomeLimited || v.domain != nil {
+	if !v.trace.isTrial && (v.outcome != outcomeLimited || v.domain != nil) {
 		v.sendExplanation()
 	}
 	if v.trace.assumed == nil && !v.trace.refused { // startTrace has taken a place

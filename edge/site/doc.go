@@ -13,4 +13,5 @@
 //
 // pass.go has the way of one request, and outcome.go how it ended: Proxy.report is the one place that sees every
 // outcome. origin.go has the connections to an origin, watchdog.go the timeouts, and metrics.go the metrics.
+// probe.go asks an origin for the control plane.
 package site

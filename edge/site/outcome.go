@@ -20,8 +20,11 @@ type Outcome struct {
 	Domain    string
 	Method    string
 	Path      string // as it was sent, without the query
+	Target    string // with it
 	Referrer  string
 	UserAgent string
+	// HasCredentials says that the request had an Authorization header.
+	HasCredentials bool
 
 	Result Result
 	// Status is what the visitor got, and OriginStatus what the origin answered; 0 if it did not. They also differ if a
@@ -52,8 +55,12 @@ const statusLeft = 499
 
 // outcomeOf returns what is known of an outcome before the request is passed.
 func outcomeOf(site *answer.Site, r *http.Request) Outcome {
-	path, _, _ := strings.Cut(withoutHost(r.RequestURI), "?")
-	return Outcome{Domain: site.Domain, Method: r.Method, Path: path, Referrer: r.Referer(), UserAgent: r.UserAgent()}
+	target := withoutHost(r.RequestURI)
+	path, _, _ := strings.Cut(target, "?")
+	return Outcome{
+		Domain: site.Domain, Method: r.Method, Path: path, Target: target,
+		Referrer: r.Referer(), UserAgent: r.UserAgent(), HasCredentials: r.Header["Authorization"] != nil,
+	}
 }
 
 // resultOf returns the result of a transfer with a failure, and the status for the visitor if none has been sent.
@@ -90,6 +97,9 @@ func resultOf(failure error) (result Result, status int) {
 func (p *Proxy) report(t *transfer) {
 	outcome := &t.outcome
 	t.origin.metrics.count(outcome)
+	if p.config.Report != nil {
+		p.config.Report(outcome)
+	}
 	switch outcome.Result {
 	case Answered:
 		if outcome.OriginStatus < http.StatusInternalServerError { // the 502 of a loop comes back as an answer

@@ -28,6 +28,8 @@ type Config struct {
 	MaxOpen int
 	// VisitorTimeout is how long a visitor may neither send nor take a byte of a body; default one minute.
 	VisitorTimeout time.Duration
+	// Report is told the outcome of every passed request, and must not wait; default none.
+	Report func(*Outcome)
 
 	Logger *slog.Logger // nil discards
 }

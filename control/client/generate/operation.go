@@ -26,7 +26,8 @@ var safe = map[string]bool{
 // are carried out twice: notOnce in control/api's tests has the reasons.
 var repeatable = map[string]bool{
 	"cancel-edit": true, "cancel-import": true, "end-session": true, "end-sessions": true, "finalize-cluster": true, "remove-node": true, "renew-live-links": true,
-	"set-voters": true, "undo-conversion-import": true,
+	"set-voters": true, "undo-conversion-import": true, "undo-path-redirects": true, "check-site-addresses": true,
+	"put-sitemap": true,
 }
 
 // uploads are how long the API gives the bodies of operations to arrive, where that is
@@ -39,6 +40,7 @@ var uploads = map[string]string{"create-links": "time.Minute"}
 var endless = map[string]bool{
 	"import-links": true, "edit-links": true, "undo-edit": true, "edit-blocklist": true, "put-blocklist": true, "put-list": true, "purge-trash": true, "verify-audit": true,
 	"export-links": true, "export-clicks": true, "import-conversions": true, "undo-conversion-import": true,
+	"redirect-missing-paths": true, "undo-path-redirects": true, "put-sitemap": true, "check-site-addresses": true,
 }
 
 // ofChange are the parameters that client.Change contains.

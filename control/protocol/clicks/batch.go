@@ -69,13 +69,16 @@ type Batch struct {
 	Sums [][]byte
 	// Sales contains encoded sales, in a batch without clicks. They have ids by which they count once.
 	Sales [][]byte
+	// Paths is an encoded feedpb.PassedPaths, in a batch without clicks. An older control plane ignores it.
+	Paths []byte
 }
 
 // MaxBatch is the maximum total size of a batch's sums in bytes.
 const MaxBatch = 1 << 20
 
-// Size returns the total size of sums and sales in bytes.
+// Size returns the total size of sums, sales and paths in bytes.
 func (b *Batch) Size() (size int) {
+	size = len(b.Paths)
 	for _, part := range slices.Concat(b.Sums, b.Sales) {
 		size += len(part)
 	}

@@ -106,7 +106,10 @@ func ToClickReceipt(receipt *feedpb.ClickReceipt) clicks.Receipt {
 
 // FromClickBatch converts a batch to its message.
 func FromClickBatch(batch *clicks.Batch) *feedpb.ClickBatch {
-	return &feedpb.ClickBatch{Spool: batch.Spool[:], At: FromClickPosition(batch.At), Last: batch.Last, Gap: batch.Gap, Sums: batch.Sums, Sales: batch.Sales}
+	return &feedpb.ClickBatch{
+		Spool: batch.Spool[:], At: FromClickPosition(batch.At), Last: batch.Last, Gap: batch.Gap,
+		Sums: batch.Sums, Sales: batch.Sales, Paths: batch.Paths,
+	}
 }
 
 // ToClickBatch is the inverse of FromClickBatch. The message's spool must have
@@ -115,6 +118,7 @@ func ToClickBatch(message *feedpb.ClickBatch) *clicks.Batch {
 	return &clicks.Batch{
 		Spool: clicks.Spool(message.GetSpool()), At: ToClickPosition(message.GetAt()),
 		Last: message.GetLast(), Gap: message.GetGap(), Sums: message.GetSums(), Sales: message.GetSales(),
+		Paths: message.GetPaths(),
 	}
 }
 

@@ -160,7 +160,32 @@ func (a *sideChannel) evaluate(ctx context.Context, ask *feedpb.Ask, answer *fee
 	case *feedpb.Ask_Clicks:
 		answer.Clicks = a.waitingClicks(ctx, ask.Clicks)
 		return nil
+	case *feedpb.Ask_Addresses:
+		return a.tryAddresses(ctx, ask.Addresses, answer)
 	default:
 		return errors.New("this edge is too old for this query")
 	}
+}
+
+// AddressTrier is a Replica that says what a browser would get at the addresses of a site.
+type AddressTrier interface {
+	// TryAddresses returns the answers for the first targets, as many as it has time for. It must be safe for
+	// concurrent use.
+	TryAddresses(ctx context.Context, ask *feedpb.TryAddresses) []*feedpb.TriedAddress
+}
+
+func (a *sideChannel) tryAddresses(ctx context.Context, ask *feedpb.TryAddresses, answer *feedpb.Answer) error {
+	trier, ok := a.replica.(AddressTrier)
+	if !ok {
+		return errNoAnswerer
+	}
+	size := 0
+	for _, tried := range trier.TryAddresses(ctx, ask) {
+		size += proto.Size(tried) + 8
+		if size > maxSample {
+			break
+		}
+		answer.Tried = append(answer.Tried, tried)
+	}
+	return nil
 }

@@ -60,6 +60,12 @@ func WithQuery(shortURL, parameters string) string {
 	return shortURL + "?" + parameters
 }
 
+// CanonicalPath returns the path of a URL as an old address spells it.
+func CanonicalPath(path string) string {
+	var speller addressSpeller
+	return string(speller.appendPath(make([]byte, 0, len(path)), []byte(path)))
+}
+
 // canonicalAddress returns the canonical form of a slug that has escapes or a query.
 func canonicalAddress(s string) (string, *FieldError) {
 	var speller addressSpeller

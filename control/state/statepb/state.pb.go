@@ -812,6 +812,11 @@ type Operation struct {
 	//	*Operation_Adopt
 	//	*Operation_PutGuard
 	//	*Operation_NoteRisk
+	//	*Operation_NoteSitePaths
+	//	*Operation_DeleteSitePaths
+	//	*Operation_PutSitemapPart
+	//	*Operation_PutSitemap
+	//	*Operation_DeleteSitemap
 	Operation     isOperation_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1844,6 +1849,51 @@ func (x *Operation) GetNoteRisk() *NoteRisk {
 	return nil
 }
 
+func (x *Operation) GetNoteSitePaths() *NoteSitePaths {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_NoteSitePaths); ok {
+			return x.NoteSitePaths
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetDeleteSitePaths() *DeleteSitePaths {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_DeleteSitePaths); ok {
+			return x.DeleteSitePaths
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetPutSitemapPart() *PutSitemapPart {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_PutSitemapPart); ok {
+			return x.PutSitemapPart
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetPutSitemap() *PutSitemap {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_PutSitemap); ok {
+			return x.PutSitemap
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetDeleteSitemap() *DeleteSitemap {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_DeleteSitemap); ok {
+			return x.DeleteSitemap
+		}
+	}
+	return nil
+}
+
 type isOperation_Operation interface {
 	isOperation_Operation()
 }
@@ -2288,6 +2338,26 @@ type Operation_NoteRisk struct {
 	NoteRisk *NoteRisk `protobuf:"bytes,1211,opt,name=note_risk,json=noteRisk,proto3,oneof"`
 }
 
+type Operation_NoteSitePaths struct {
+	NoteSitePaths *NoteSitePaths `protobuf:"bytes,1350,opt,name=note_site_paths,json=noteSitePaths,proto3,oneof"`
+}
+
+type Operation_DeleteSitePaths struct {
+	DeleteSitePaths *DeleteSitePaths `protobuf:"bytes,1351,opt,name=delete_site_paths,json=deleteSitePaths,proto3,oneof"`
+}
+
+type Operation_PutSitemapPart struct {
+	PutSitemapPart *PutSitemapPart `protobuf:"bytes,1352,opt,name=put_sitemap_part,json=putSitemapPart,proto3,oneof"`
+}
+
+type Operation_PutSitemap struct {
+	PutSitemap *PutSitemap `protobuf:"bytes,1353,opt,name=put_sitemap,json=putSitemap,proto3,oneof"`
+}
+
+type Operation_DeleteSitemap struct {
+	DeleteSitemap *DeleteSitemap `protobuf:"bytes,1354,opt,name=delete_sitemap,json=deleteSitemap,proto3,oneof"`
+}
+
 func (*Operation_CreateLink) isOperation_Operation() {}
 
 func (*Operation_UpdateLink) isOperation_Operation() {}
@@ -2507,6 +2577,16 @@ func (*Operation_Adopt) isOperation_Operation() {}
 func (*Operation_PutGuard) isOperation_Operation() {}
 
 func (*Operation_NoteRisk) isOperation_Operation() {}
+
+func (*Operation_NoteSitePaths) isOperation_Operation() {}
+
+func (*Operation_DeleteSitePaths) isOperation_Operation() {}
+
+func (*Operation_PutSitemapPart) isOperation_Operation() {}
+
+func (*Operation_PutSitemap) isOperation_Operation() {}
+
+func (*Operation_DeleteSitemap) isOperation_Operation() {}
 
 // KnownEdge is an edge that has connected and was not stopped in order since.
 type KnownEdge struct {
@@ -11809,6 +11889,331 @@ func (x *Event) GetCampaign() string {
 	return ""
 }
 
+// NoteSitePaths notes which paths of sites are missing, and which are not.
+type NoteSitePaths struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sites         []*feedpb.SitePaths    `protobuf:"bytes,1,rep,name=sites,proto3" json:"sites,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoteSitePaths) Reset() {
+	*x = NoteSitePaths{}
+	mi := &file_state_statepb_state_proto_msgTypes[149]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoteSitePaths) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoteSitePaths) ProtoMessage() {}
+
+func (x *NoteSitePaths) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[149]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoteSitePaths.ProtoReflect.Descriptor instead.
+func (*NoteSitePaths) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
+}
+
+func (x *NoteSitePaths) GetSites() []*feedpb.SitePaths {
+	if x != nil {
+		return x.Sites
+	}
+	return nil
+}
+
+// DeleteSitePaths forgets which paths of a site were requested.
+type DeleteSitePaths struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteSitePaths) Reset() {
+	*x = DeleteSitePaths{}
+	mi := &file_state_statepb_state_proto_msgTypes[150]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteSitePaths) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteSitePaths) ProtoMessage() {}
+
+func (x *DeleteSitePaths) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[150]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteSitePaths.ProtoReflect.Descriptor instead.
+func (*DeleteSitePaths) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
+}
+
+func (x *DeleteSitePaths) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+// Sitemap has the paths of a site's pages, as somebody has handed them in.
+type Sitemap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"` // random, and not 0
+	Parts         uint32                 `protobuf:"varint,2,opt,name=parts,proto3" json:"parts,omitempty"`
+	Pages         uint32                 `protobuf:"varint,3,opt,name=pages,proto3" json:"pages,omitempty"`
+	At            int64                  `protobuf:"varint,4,opt,name=at,proto3" json:"at,omitempty"` // Unix nanoseconds; set by the state
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sitemap) Reset() {
+	*x = Sitemap{}
+	mi := &file_state_statepb_state_proto_msgTypes[151]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sitemap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sitemap) ProtoMessage() {}
+
+func (x *Sitemap) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[151]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sitemap.ProtoReflect.Descriptor instead.
+func (*Sitemap) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
+}
+
+func (x *Sitemap) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Sitemap) GetParts() uint32 {
+	if x != nil {
+		return x.Parts
+	}
+	return 0
+}
+
+func (x *Sitemap) GetPages() uint32 {
+	if x != nil {
+		return x.Pages
+	}
+	return 0
+}
+
+func (x *Sitemap) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+// PutSitemapPart stores a part of a sitemap that is not in force yet.
+type PutSitemapPart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Id            uint64                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
+	Part          uint32                 `protobuf:"varint,3,opt,name=part,proto3" json:"part,omitempty"` // from 0, in order
+	Data          []byte                 `protobuf:"bytes,4,opt,name=data,proto3" json:"data,omitempty"`  // as package sitemap packs it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutSitemapPart) Reset() {
+	*x = PutSitemapPart{}
+	mi := &file_state_statepb_state_proto_msgTypes[152]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutSitemapPart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutSitemapPart) ProtoMessage() {}
+
+func (x *PutSitemapPart) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[152]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutSitemapPart.ProtoReflect.Descriptor instead.
+func (*PutSitemapPart) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
+}
+
+func (x *PutSitemapPart) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *PutSitemapPart) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *PutSitemapPart) GetPart() uint32 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
+func (x *PutSitemapPart) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+// PutSitemap puts a sitemap in force, in place of the earlier one.
+type PutSitemap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Sitemap       *Sitemap               `protobuf:"bytes,2,opt,name=sitemap,proto3" json:"sitemap,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutSitemap) Reset() {
+	*x = PutSitemap{}
+	mi := &file_state_statepb_state_proto_msgTypes[153]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutSitemap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutSitemap) ProtoMessage() {}
+
+func (x *PutSitemap) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[153]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutSitemap.ProtoReflect.Descriptor instead.
+func (*PutSitemap) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
+}
+
+func (x *PutSitemap) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *PutSitemap) GetSitemap() *Sitemap {
+	if x != nil {
+		return x.Sitemap
+	}
+	return nil
+}
+
+type DeleteSitemap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteSitemap) Reset() {
+	*x = DeleteSitemap{}
+	mi := &file_state_statepb_state_proto_msgTypes[154]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteSitemap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteSitemap) ProtoMessage() {}
+
+func (x *DeleteSitemap) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[154]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteSitemap.ProtoReflect.Descriptor instead.
+func (*DeleteSitemap) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
+}
+
+func (x *DeleteSitemap) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
 type EventSlugs struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
@@ -11819,7 +12224,7 @@ type EventSlugs struct {
 
 func (x *EventSlugs) Reset() {
 	*x = EventSlugs{}
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11831,7 +12236,7 @@ func (x *EventSlugs) String() string {
 func (*EventSlugs) ProtoMessage() {}
 
 func (x *EventSlugs) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[149]
+	mi := &file_state_statepb_state_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11844,7 +12249,7 @@ func (x *EventSlugs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlugs.ProtoReflect.Descriptor instead.
 func (*EventSlugs) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{149}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *EventSlugs) GetDomain() string {
@@ -11874,7 +12279,7 @@ type EventLog struct {
 
 func (x *EventLog) Reset() {
 	*x = EventLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11886,7 +12291,7 @@ func (x *EventLog) String() string {
 func (*EventLog) ProtoMessage() {}
 
 func (x *EventLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[150]
+	mi := &file_state_statepb_state_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11899,7 +12304,7 @@ func (x *EventLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLog.ProtoReflect.Descriptor instead.
 func (*EventLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{150}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *EventLog) GetBytes() uint64 {
@@ -11950,7 +12355,7 @@ type EventLink struct {
 
 func (x *EventLink) Reset() {
 	*x = EventLink{}
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11962,7 +12367,7 @@ func (x *EventLink) String() string {
 func (*EventLink) ProtoMessage() {}
 
 func (x *EventLink) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[151]
+	mi := &file_state_statepb_state_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11975,7 +12380,7 @@ func (x *EventLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventLink.ProtoReflect.Descriptor instead.
 func (*EventLink) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{151}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *EventLink) GetDomain() string {
@@ -12075,7 +12480,7 @@ type EventPost struct {
 
 func (x *EventPost) Reset() {
 	*x = EventPost{}
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12087,7 +12492,7 @@ func (x *EventPost) String() string {
 func (*EventPost) ProtoMessage() {}
 
 func (x *EventPost) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[152]
+	mi := &file_state_statepb_state_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12100,7 +12505,7 @@ func (x *EventPost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPost.ProtoReflect.Descriptor instead.
 func (*EventPost) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{152}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *EventPost) GetTitle() string {
@@ -12147,7 +12552,7 @@ type EventSlot struct {
 
 func (x *EventSlot) Reset() {
 	*x = EventSlot{}
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12159,7 +12564,7 @@ func (x *EventSlot) String() string {
 func (*EventSlot) ProtoMessage() {}
 
 func (x *EventSlot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[153]
+	mi := &file_state_statepb_state_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12172,7 +12577,7 @@ func (x *EventSlot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventSlot.ProtoReflect.Descriptor instead.
 func (*EventSlot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{153}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *EventSlot) GetId() uint32 {
@@ -12240,7 +12645,7 @@ type Delivery struct {
 
 func (x *Delivery) Reset() {
 	*x = Delivery{}
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12252,7 +12657,7 @@ func (x *Delivery) String() string {
 func (*Delivery) ProtoMessage() {}
 
 func (x *Delivery) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[154]
+	mi := &file_state_statepb_state_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12265,7 +12670,7 @@ func (x *Delivery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivery.ProtoReflect.Descriptor instead.
 func (*Delivery) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{154}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Delivery) GetNumber() uint64 {
@@ -12328,7 +12733,7 @@ type Result struct {
 
 func (x *Result) Reset() {
 	*x = Result{}
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12340,7 +12745,7 @@ func (x *Result) String() string {
 func (*Result) ProtoMessage() {}
 
 func (x *Result) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[155]
+	mi := &file_state_statepb_state_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12353,7 +12758,7 @@ func (x *Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Result.ProtoReflect.Descriptor instead.
 func (*Result) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{155}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Result) GetOutcomes() []*Outcome {
@@ -12395,7 +12800,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12407,7 +12812,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[156]
+	mi := &file_state_statepb_state_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12420,7 +12825,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{156}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Outcome) GetRefusal() Refusal {
@@ -12571,7 +12976,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12583,7 +12988,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[157]
+	mi := &file_state_statepb_state_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12596,7 +13001,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{157}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Import) GetId() string {
@@ -12749,7 +13154,7 @@ type RowSpan struct {
 
 func (x *RowSpan) Reset() {
 	*x = RowSpan{}
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12761,7 +13166,7 @@ func (x *RowSpan) String() string {
 func (*RowSpan) ProtoMessage() {}
 
 func (x *RowSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[158]
+	mi := &file_state_statepb_state_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12774,7 +13179,7 @@ func (x *RowSpan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowSpan.ProtoReflect.Descriptor instead.
 func (*RowSpan) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{158}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *RowSpan) GetFirst() uint64 {
@@ -12848,7 +13253,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12860,7 +13265,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[159]
+	mi := &file_state_statepb_state_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12873,7 +13278,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{159}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Link) GetId() uint64 {
@@ -13232,7 +13637,7 @@ type LinkPlace struct {
 
 func (x *LinkPlace) Reset() {
 	*x = LinkPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13244,7 +13649,7 @@ func (x *LinkPlace) String() string {
 func (*LinkPlace) ProtoMessage() {}
 
 func (x *LinkPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[160]
+	mi := &file_state_statepb_state_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13257,7 +13662,7 @@ func (x *LinkPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPlace.ProtoReflect.Descriptor instead.
 func (*LinkPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{160}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *LinkPlace) GetId() uint64 {
@@ -13301,7 +13706,7 @@ type LinkReach struct {
 
 func (x *LinkReach) Reset() {
 	*x = LinkReach{}
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13313,7 +13718,7 @@ func (x *LinkReach) String() string {
 func (*LinkReach) ProtoMessage() {}
 
 func (x *LinkReach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[161]
+	mi := &file_state_statepb_state_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13326,7 +13731,7 @@ func (x *LinkReach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkReach.ProtoReflect.Descriptor instead.
 func (*LinkReach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{161}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *LinkReach) GetDomain() string {
@@ -13367,7 +13772,7 @@ type Week struct {
 
 func (x *Week) Reset() {
 	*x = Week{}
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13379,7 +13784,7 @@ func (x *Week) String() string {
 func (*Week) ProtoMessage() {}
 
 func (x *Week) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[162]
+	mi := &file_state_statepb_state_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13392,7 +13797,7 @@ func (x *Week) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Week.ProtoReflect.Descriptor instead.
 func (*Week) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{162}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Week) GetEntries() []*Entry {
@@ -13418,7 +13823,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13430,7 +13835,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[163]
+	mi := &file_state_statepb_state_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13443,7 +13848,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{163}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Entry) GetDays() []string {
@@ -13515,7 +13920,7 @@ type Live struct {
 
 func (x *Live) Reset() {
 	*x = Live{}
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13527,7 +13932,7 @@ func (x *Live) String() string {
 func (*Live) ProtoMessage() {}
 
 func (x *Live) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[164]
+	mi := &file_state_statepb_state_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13540,7 +13945,7 @@ func (x *Live) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Live.ProtoReflect.Descriptor instead.
 func (*Live) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{164}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Live) GetNotice() string {
@@ -13631,7 +14036,7 @@ type FormerTopic struct {
 
 func (x *FormerTopic) Reset() {
 	*x = FormerTopic{}
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13643,7 +14048,7 @@ func (x *FormerTopic) String() string {
 func (*FormerTopic) ProtoMessage() {}
 
 func (x *FormerTopic) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[165]
+	mi := &file_state_statepb_state_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13656,7 +14061,7 @@ func (x *FormerTopic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FormerTopic.ProtoReflect.Descriptor instead.
 func (*FormerTopic) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{165}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *FormerTopic) GetName() string {
@@ -13695,7 +14100,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13707,7 +14112,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[166]
+	mi := &file_state_statepb_state_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13720,7 +14125,7 @@ func (x *Slot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slot.ProtoReflect.Descriptor instead.
 func (*Slot) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{166}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Slot) GetId() uint32 {
@@ -13824,7 +14229,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13836,7 +14241,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[167]
+	mi := &file_state_statepb_state_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13849,7 +14254,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{167}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Quota) GetVisits() uint64 {
@@ -13886,7 +14291,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13898,7 +14303,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[168]
+	mi := &file_state_statepb_state_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13911,7 +14316,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{168}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Route) GetPlatforms() []string {
@@ -14008,7 +14413,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14020,7 +14425,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[169]
+	mi := &file_state_statepb_state_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14033,7 +14438,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{169}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Split) GetTargets() []*Share {
@@ -14060,7 +14465,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14072,7 +14477,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[170]
+	mi := &file_state_statepb_state_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14085,7 +14490,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{170}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Share) GetUrl() string {
@@ -14115,7 +14520,7 @@ type Utm struct {
 
 func (x *Utm) Reset() {
 	*x = Utm{}
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14127,7 +14532,7 @@ func (x *Utm) String() string {
 func (*Utm) ProtoMessage() {}
 
 func (x *Utm) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[171]
+	mi := &file_state_statepb_state_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14140,7 +14545,7 @@ func (x *Utm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Utm.ProtoReflect.Descriptor instead.
 func (*Utm) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{171}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Utm) GetSource() string {
@@ -14190,7 +14595,7 @@ type DeepLinks struct {
 
 func (x *DeepLinks) Reset() {
 	*x = DeepLinks{}
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14202,7 +14607,7 @@ func (x *DeepLinks) String() string {
 func (*DeepLinks) ProtoMessage() {}
 
 func (x *DeepLinks) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[172]
+	mi := &file_state_statepb_state_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14215,7 +14620,7 @@ func (x *DeepLinks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeepLinks.ProtoReflect.Descriptor instead.
 func (*DeepLinks) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{172}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *DeepLinks) GetIos() string {
@@ -14257,7 +14662,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14269,7 +14674,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[173]
+	mi := &file_state_statepb_state_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14282,7 +14687,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{173}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Card) GetTitle() string {
@@ -14335,7 +14740,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14347,7 +14752,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[174]
+	mi := &file_state_statepb_state_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14360,7 +14765,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{174}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Domain) GetName() string {
@@ -14529,7 +14934,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14541,7 +14946,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[175]
+	mi := &file_state_statepb_state_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14554,7 +14959,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{175}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Filter) GetName() string {
@@ -14634,7 +15039,7 @@ type Canary struct {
 
 func (x *Canary) Reset() {
 	*x = Canary{}
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14646,7 +15051,7 @@ func (x *Canary) String() string {
 func (*Canary) ProtoMessage() {}
 
 func (x *Canary) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[176]
+	mi := &file_state_statepb_state_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14659,7 +15064,7 @@ func (x *Canary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Canary.ProtoReflect.Descriptor instead.
 func (*Canary) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{176}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Canary) GetVersion() uint32 {
@@ -14714,7 +15119,7 @@ type FilterEvent struct {
 
 func (x *FilterEvent) Reset() {
 	*x = FilterEvent{}
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14726,7 +15131,7 @@ func (x *FilterEvent) String() string {
 func (*FilterEvent) ProtoMessage() {}
 
 func (x *FilterEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[177]
+	mi := &file_state_statepb_state_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14739,7 +15144,7 @@ func (x *FilterEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterEvent.ProtoReflect.Descriptor instead.
 func (*FilterEvent) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{177}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *FilterEvent) GetNumber() uint64 {
@@ -14814,7 +15219,7 @@ type FilterVersion struct {
 
 func (x *FilterVersion) Reset() {
 	*x = FilterVersion{}
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14826,7 +15231,7 @@ func (x *FilterVersion) String() string {
 func (*FilterVersion) ProtoMessage() {}
 
 func (x *FilterVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[178]
+	mi := &file_state_statepb_state_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14839,7 +15244,7 @@ func (x *FilterVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterVersion.ProtoReflect.Descriptor instead.
 func (*FilterVersion) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{178}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *FilterVersion) GetNumber() uint32 {
@@ -14910,7 +15315,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14922,7 +15327,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[179]
+	mi := &file_state_statepb_state_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14935,7 +15340,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{179}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Upload) GetSize() uint32 {
@@ -14968,7 +15373,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14980,7 +15385,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[180]
+	mi := &file_state_statepb_state_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14993,7 +15398,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{180}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *Chain) GetPlaces() []*Place {
@@ -15013,7 +15418,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15025,7 +15430,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[181]
+	mi := &file_state_statepb_state_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15038,7 +15443,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{181}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *Place) GetFilter() string {
@@ -15081,7 +15486,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15093,7 +15498,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[182]
+	mi := &file_state_statepb_state_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15106,7 +15511,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{182}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Token) GetId() string {
@@ -15242,7 +15647,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15254,7 +15659,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[183]
+	mi := &file_state_statepb_state_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15267,7 +15672,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{183}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *Session) GetBy() isSession_By {
@@ -15375,7 +15780,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15387,7 +15792,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[184]
+	mi := &file_state_statepb_state_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15400,7 +15805,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{184}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *User) GetId() string {
@@ -15552,7 +15957,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15564,7 +15969,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[185]
+	mi := &file_state_statepb_state_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15577,7 +15982,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{185}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *Role) GetRole() string {
@@ -15635,7 +16040,7 @@ type Passkey struct {
 
 func (x *Passkey) Reset() {
 	*x = Passkey{}
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15647,7 +16052,7 @@ func (x *Passkey) String() string {
 func (*Passkey) ProtoMessage() {}
 
 func (x *Passkey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[186]
+	mi := &file_state_statepb_state_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15660,7 +16065,7 @@ func (x *Passkey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Passkey.ProtoReflect.Descriptor instead.
 func (*Passkey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{186}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *Passkey) GetId() []byte {
@@ -15702,7 +16107,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15714,7 +16119,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[187]
+	mi := &file_state_statepb_state_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15727,7 +16132,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{187}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *Identity) GetProvider() string {
@@ -15769,7 +16174,7 @@ type Provider struct {
 
 func (x *Provider) Reset() {
 	*x = Provider{}
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15781,7 +16186,7 @@ func (x *Provider) String() string {
 func (*Provider) ProtoMessage() {}
 
 func (x *Provider) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[188]
+	mi := &file_state_statepb_state_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15794,7 +16199,7 @@ func (x *Provider) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Provider.ProtoReflect.Descriptor instead.
 func (*Provider) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{188}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Provider) GetName() string {
@@ -15913,7 +16318,7 @@ type GroupRole struct {
 
 func (x *GroupRole) Reset() {
 	*x = GroupRole{}
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15925,7 +16330,7 @@ func (x *GroupRole) String() string {
 func (*GroupRole) ProtoMessage() {}
 
 func (x *GroupRole) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[189]
+	mi := &file_state_statepb_state_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15938,7 +16343,7 @@ func (x *GroupRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupRole.ProtoReflect.Descriptor instead.
 func (*GroupRole) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{189}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *GroupRole) GetGroup() string {
@@ -15974,7 +16379,7 @@ type Mail struct {
 
 func (x *Mail) Reset() {
 	*x = Mail{}
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15986,7 +16391,7 @@ func (x *Mail) String() string {
 func (*Mail) ProtoMessage() {}
 
 func (x *Mail) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[190]
+	mi := &file_state_statepb_state_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15999,7 +16404,7 @@ func (x *Mail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mail.ProtoReflect.Descriptor instead.
 func (*Mail) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{190}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *Mail) GetName() string {
@@ -16086,7 +16491,7 @@ type Space struct {
 
 func (x *Space) Reset() {
 	*x = Space{}
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16098,7 +16503,7 @@ func (x *Space) String() string {
 func (*Space) ProtoMessage() {}
 
 func (x *Space) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[191]
+	mi := &file_state_statepb_state_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16111,7 +16516,7 @@ func (x *Space) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Space.ProtoReflect.Descriptor instead.
 func (*Space) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{191}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *Space) GetName() string {
@@ -16167,7 +16572,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16179,7 +16584,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[192]
+	mi := &file_state_statepb_state_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16192,7 +16597,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{192}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *Report) GetName() string {
@@ -16278,7 +16683,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16290,7 +16695,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[193]
+	mi := &file_state_statepb_state_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16303,7 +16708,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{193}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *Invitation) GetHash() []byte {
@@ -16403,7 +16808,7 @@ type AuditRecord struct {
 
 func (x *AuditRecord) Reset() {
 	*x = AuditRecord{}
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16415,7 +16820,7 @@ func (x *AuditRecord) String() string {
 func (*AuditRecord) ProtoMessage() {}
 
 func (x *AuditRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[194]
+	mi := &file_state_statepb_state_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16428,7 +16833,7 @@ func (x *AuditRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRecord.ProtoReflect.Descriptor instead.
 func (*AuditRecord) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{194}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *AuditRecord) GetNumber() uint64 {
@@ -16524,7 +16929,7 @@ type AuditEntity struct {
 
 func (x *AuditEntity) Reset() {
 	*x = AuditEntity{}
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16536,7 +16941,7 @@ func (x *AuditEntity) String() string {
 func (*AuditEntity) ProtoMessage() {}
 
 func (x *AuditEntity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[195]
+	mi := &file_state_statepb_state_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16549,7 +16954,7 @@ func (x *AuditEntity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditEntity.ProtoReflect.Descriptor instead.
 func (*AuditEntity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{195}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *AuditEntity) GetAction() string {
@@ -16617,7 +17022,7 @@ type AuditLog struct {
 
 func (x *AuditLog) Reset() {
 	*x = AuditLog{}
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16629,7 +17034,7 @@ func (x *AuditLog) String() string {
 func (*AuditLog) ProtoMessage() {}
 
 func (x *AuditLog) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[196]
+	mi := &file_state_statepb_state_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16642,7 +17047,7 @@ func (x *AuditLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditLog.ProtoReflect.Descriptor instead.
 func (*AuditLog) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{196}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *AuditLog) GetFirst() uint64 {
@@ -16706,7 +17111,7 @@ type Authority struct {
 
 func (x *Authority) Reset() {
 	*x = Authority{}
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16718,7 +17123,7 @@ func (x *Authority) String() string {
 func (*Authority) ProtoMessage() {}
 
 func (x *Authority) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[197]
+	mi := &file_state_statepb_state_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16731,7 +17136,7 @@ func (x *Authority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authority.ProtoReflect.Descriptor instead.
 func (*Authority) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{197}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *Authority) GetCertificate() []byte {
@@ -16759,7 +17164,7 @@ type SigningKey struct {
 
 func (x *SigningKey) Reset() {
 	*x = SigningKey{}
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16771,7 +17176,7 @@ func (x *SigningKey) String() string {
 func (*SigningKey) ProtoMessage() {}
 
 func (x *SigningKey) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[198]
+	mi := &file_state_statepb_state_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16784,7 +17189,7 @@ func (x *SigningKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningKey.ProtoReflect.Descriptor instead.
 func (*SigningKey) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{198}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *SigningKey) GetCertificate() []byte {
@@ -16818,7 +17223,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16830,7 +17235,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[199]
+	mi := &file_state_statepb_state_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16843,7 +17248,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{199}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *JoinToken) GetHash() []byte {
@@ -16926,7 +17331,7 @@ type NodeIdentity struct {
 
 func (x *NodeIdentity) Reset() {
 	*x = NodeIdentity{}
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16938,7 +17343,7 @@ func (x *NodeIdentity) String() string {
 func (*NodeIdentity) ProtoMessage() {}
 
 func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[200]
+	mi := &file_state_statepb_state_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16951,7 +17356,7 @@ func (x *NodeIdentity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeIdentity.ProtoReflect.Descriptor instead.
 func (*NodeIdentity) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{200}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *NodeIdentity) GetRole() string {
@@ -17023,7 +17428,7 @@ type NodeCertificate struct {
 
 func (x *NodeCertificate) Reset() {
 	*x = NodeCertificate{}
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17035,7 +17440,7 @@ func (x *NodeCertificate) String() string {
 func (*NodeCertificate) ProtoMessage() {}
 
 func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[201]
+	mi := &file_state_statepb_state_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17048,7 +17453,7 @@ func (x *NodeCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeCertificate.ProtoReflect.Descriptor instead.
 func (*NodeCertificate) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{201}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *NodeCertificate) GetSerial() string {
@@ -17099,7 +17504,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17111,7 +17516,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[202]
+	mi := &file_state_statepb_state_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17124,7 +17529,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{202}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *Revoked) GetSerial() string {
@@ -17168,7 +17573,7 @@ type CachedResult struct {
 
 func (x *CachedResult) Reset() {
 	*x = CachedResult{}
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17180,7 +17585,7 @@ func (x *CachedResult) String() string {
 func (*CachedResult) ProtoMessage() {}
 
 func (x *CachedResult) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[203]
+	mi := &file_state_statepb_state_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17193,7 +17598,7 @@ func (x *CachedResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CachedResult.ProtoReflect.Descriptor instead.
 func (*CachedResult) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{203}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *CachedResult) GetRequest() []byte {
@@ -17239,7 +17644,7 @@ type Template struct {
 
 func (x *Template) Reset() {
 	*x = Template{}
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17251,7 +17656,7 @@ func (x *Template) String() string {
 func (*Template) ProtoMessage() {}
 
 func (x *Template) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[204]
+	mi := &file_state_statepb_state_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17264,7 +17669,7 @@ func (x *Template) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Template.ProtoReflect.Descriptor instead.
 func (*Template) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{204}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *Template) GetName() string {
@@ -17326,7 +17731,7 @@ type KitUse struct {
 
 func (x *KitUse) Reset() {
 	*x = KitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17338,7 +17743,7 @@ func (x *KitUse) String() string {
 func (*KitUse) ProtoMessage() {}
 
 func (x *KitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[205]
+	mi := &file_state_statepb_state_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17351,7 +17756,7 @@ func (x *KitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KitUse.ProtoReflect.Descriptor instead.
 func (*KitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{205}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *KitUse) GetName() string {
@@ -17420,7 +17825,7 @@ type PutKitUse struct {
 
 func (x *PutKitUse) Reset() {
 	*x = PutKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17432,7 +17837,7 @@ func (x *PutKitUse) String() string {
 func (*PutKitUse) ProtoMessage() {}
 
 func (x *PutKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[206]
+	mi := &file_state_statepb_state_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17445,7 +17850,7 @@ func (x *PutKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutKitUse.ProtoReflect.Descriptor instead.
 func (*PutKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{206}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *PutKitUse) GetUse() *KitUse {
@@ -17472,7 +17877,7 @@ type DeleteKitUse struct {
 
 func (x *DeleteKitUse) Reset() {
 	*x = DeleteKitUse{}
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17484,7 +17889,7 @@ func (x *DeleteKitUse) String() string {
 func (*DeleteKitUse) ProtoMessage() {}
 
 func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[207]
+	mi := &file_state_statepb_state_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17497,7 +17902,7 @@ func (x *DeleteKitUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteKitUse.ProtoReflect.Descriptor instead.
 func (*DeleteKitUse) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{207}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *DeleteKitUse) GetName() string {
@@ -17525,7 +17930,7 @@ type LinkPage struct {
 
 func (x *LinkPage) Reset() {
 	*x = LinkPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17537,7 +17942,7 @@ func (x *LinkPage) String() string {
 func (*LinkPage) ProtoMessage() {}
 
 func (x *LinkPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[208]
+	mi := &file_state_statepb_state_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17550,7 +17955,7 @@ func (x *LinkPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPage.ProtoReflect.Descriptor instead.
 func (*LinkPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{208}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *LinkPage) GetText() string {
@@ -17581,7 +17986,7 @@ type Button struct {
 
 func (x *Button) Reset() {
 	*x = Button{}
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17593,7 +17998,7 @@ func (x *Button) String() string {
 func (*Button) ProtoMessage() {}
 
 func (x *Button) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[209]
+	mi := &file_state_statepb_state_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17606,7 +18011,7 @@ func (x *Button) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Button.ProtoReflect.Descriptor instead.
 func (*Button) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{209}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *Button) GetId() uint32 {
@@ -17681,7 +18086,7 @@ type Campaign struct {
 
 func (x *Campaign) Reset() {
 	*x = Campaign{}
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17693,7 +18098,7 @@ func (x *Campaign) String() string {
 func (*Campaign) ProtoMessage() {}
 
 func (x *Campaign) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[210]
+	mi := &file_state_statepb_state_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17706,7 +18111,7 @@ func (x *Campaign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Campaign.ProtoReflect.Descriptor instead.
 func (*Campaign) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{210}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *Campaign) GetName() string {
@@ -17853,7 +18258,7 @@ type ReportRecipients struct {
 
 func (x *ReportRecipients) Reset() {
 	*x = ReportRecipients{}
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17865,7 +18270,7 @@ func (x *ReportRecipients) String() string {
 func (*ReportRecipients) ProtoMessage() {}
 
 func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[211]
+	mi := &file_state_statepb_state_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17878,7 +18283,7 @@ func (x *ReportRecipients) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRecipients.ProtoReflect.Descriptor instead.
 func (*ReportRecipients) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{211}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *ReportRecipients) GetMail() []*MailRecipient {
@@ -17905,7 +18310,7 @@ type MailRecipient struct {
 
 func (x *MailRecipient) Reset() {
 	*x = MailRecipient{}
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17917,7 +18322,7 @@ func (x *MailRecipient) String() string {
 func (*MailRecipient) ProtoMessage() {}
 
 func (x *MailRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[212]
+	mi := &file_state_statepb_state_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17930,7 +18335,7 @@ func (x *MailRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailRecipient.ProtoReflect.Descriptor instead.
 func (*MailRecipient) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{212}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *MailRecipient) GetAddress() string {
@@ -17957,7 +18362,7 @@ type ChosenWebhook struct {
 
 func (x *ChosenWebhook) Reset() {
 	*x = ChosenWebhook{}
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17969,7 +18374,7 @@ func (x *ChosenWebhook) String() string {
 func (*ChosenWebhook) ProtoMessage() {}
 
 func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[213]
+	mi := &file_state_statepb_state_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17982,7 +18387,7 @@ func (x *ChosenWebhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChosenWebhook.ProtoReflect.Descriptor instead.
 func (*ChosenWebhook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{213}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *ChosenWebhook) GetName() string {
@@ -18016,7 +18421,7 @@ type SaleSum struct {
 
 func (x *SaleSum) Reset() {
 	*x = SaleSum{}
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18028,7 +18433,7 @@ func (x *SaleSum) String() string {
 func (*SaleSum) ProtoMessage() {}
 
 func (x *SaleSum) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[214]
+	mi := &file_state_statepb_state_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18041,7 +18446,7 @@ func (x *SaleSum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaleSum.ProtoReflect.Descriptor instead.
 func (*SaleSum) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{214}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *SaleSum) GetCampaign() string {
@@ -18119,7 +18524,7 @@ type Customer struct {
 
 func (x *Customer) Reset() {
 	*x = Customer{}
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18131,7 +18536,7 @@ func (x *Customer) String() string {
 func (*Customer) ProtoMessage() {}
 
 func (x *Customer) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[215]
+	mi := &file_state_statepb_state_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18144,7 +18549,7 @@ func (x *Customer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Customer.ProtoReflect.Descriptor instead.
 func (*Customer) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{215}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *Customer) GetDomain() string {
@@ -18229,7 +18634,7 @@ type CustomerBook struct {
 
 func (x *CustomerBook) Reset() {
 	*x = CustomerBook{}
-	mi := &file_state_statepb_state_proto_msgTypes[216]
+	mi := &file_state_statepb_state_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18241,7 +18646,7 @@ func (x *CustomerBook) String() string {
 func (*CustomerBook) ProtoMessage() {}
 
 func (x *CustomerBook) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[216]
+	mi := &file_state_statepb_state_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18254,7 +18659,7 @@ func (x *CustomerBook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CustomerBook.ProtoReflect.Descriptor instead.
 func (*CustomerBook) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{216}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *CustomerBook) GetLast() uint32 {
@@ -18290,7 +18695,7 @@ type Tiers struct {
 
 func (x *Tiers) Reset() {
 	*x = Tiers{}
-	mi := &file_state_statepb_state_proto_msgTypes[217]
+	mi := &file_state_statepb_state_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18302,7 +18707,7 @@ func (x *Tiers) String() string {
 func (*Tiers) ProtoMessage() {}
 
 func (x *Tiers) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[217]
+	mi := &file_state_statepb_state_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18315,7 +18720,7 @@ func (x *Tiers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tiers.ProtoReflect.Descriptor instead.
 func (*Tiers) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{217}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *Tiers) GetKey() uint32 {
@@ -18361,7 +18766,7 @@ type Partner struct {
 
 func (x *Partner) Reset() {
 	*x = Partner{}
-	mi := &file_state_statepb_state_proto_msgTypes[218]
+	mi := &file_state_statepb_state_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18373,7 +18778,7 @@ func (x *Partner) String() string {
 func (*Partner) ProtoMessage() {}
 
 func (x *Partner) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[218]
+	mi := &file_state_statepb_state_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18386,7 +18791,7 @@ func (x *Partner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Partner.ProtoReflect.Descriptor instead.
 func (*Partner) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{218}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *Partner) GetName() string {
@@ -18493,7 +18898,7 @@ type PartnerTerms struct {
 
 func (x *PartnerTerms) Reset() {
 	*x = PartnerTerms{}
-	mi := &file_state_statepb_state_proto_msgTypes[219]
+	mi := &file_state_statepb_state_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18505,7 +18910,7 @@ func (x *PartnerTerms) String() string {
 func (*PartnerTerms) ProtoMessage() {}
 
 func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[219]
+	mi := &file_state_statepb_state_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18518,7 +18923,7 @@ func (x *PartnerTerms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartnerTerms.ProtoReflect.Descriptor instead.
 func (*PartnerTerms) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{219}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *PartnerTerms) GetSince() int64 {
@@ -18573,7 +18978,7 @@ type Commission struct {
 
 func (x *Commission) Reset() {
 	*x = Commission{}
-	mi := &file_state_statepb_state_proto_msgTypes[220]
+	mi := &file_state_statepb_state_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18585,7 +18990,7 @@ func (x *Commission) String() string {
 func (*Commission) ProtoMessage() {}
 
 func (x *Commission) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[220]
+	mi := &file_state_statepb_state_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18598,7 +19003,7 @@ func (x *Commission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commission.ProtoReflect.Descriptor instead.
 func (*Commission) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{220}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *Commission) GetAt() int64 {
@@ -18719,7 +19124,7 @@ type CommissionRefund struct {
 
 func (x *CommissionRefund) Reset() {
 	*x = CommissionRefund{}
-	mi := &file_state_statepb_state_proto_msgTypes[221]
+	mi := &file_state_statepb_state_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18731,7 +19136,7 @@ func (x *CommissionRefund) String() string {
 func (*CommissionRefund) ProtoMessage() {}
 
 func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[221]
+	mi := &file_state_statepb_state_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18744,7 +19149,7 @@ func (x *CommissionRefund) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommissionRefund.ProtoReflect.Descriptor instead.
 func (*CommissionRefund) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{221}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *CommissionRefund) GetAt() int64 {
@@ -18804,7 +19209,7 @@ type SharedPage struct {
 
 func (x *SharedPage) Reset() {
 	*x = SharedPage{}
-	mi := &file_state_statepb_state_proto_msgTypes[222]
+	mi := &file_state_statepb_state_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18816,7 +19221,7 @@ func (x *SharedPage) String() string {
 func (*SharedPage) ProtoMessage() {}
 
 func (x *SharedPage) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[222]
+	mi := &file_state_statepb_state_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18829,7 +19234,7 @@ func (x *SharedPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SharedPage.ProtoReflect.Descriptor instead.
 func (*SharedPage) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{222}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *SharedPage) GetName() string {
@@ -18977,7 +19382,7 @@ type ReachPlace struct {
 
 func (x *ReachPlace) Reset() {
 	*x = ReachPlace{}
-	mi := &file_state_statepb_state_proto_msgTypes[223]
+	mi := &file_state_statepb_state_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18989,7 +19394,7 @@ func (x *ReachPlace) String() string {
 func (*ReachPlace) ProtoMessage() {}
 
 func (x *ReachPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[223]
+	mi := &file_state_statepb_state_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19002,7 +19407,7 @@ func (x *ReachPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachPlace.ProtoReflect.Descriptor instead.
 func (*ReachPlace) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{223}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *ReachPlace) GetDomain() string {
@@ -19036,7 +19441,7 @@ type Reach struct {
 
 func (x *Reach) Reset() {
 	*x = Reach{}
-	mi := &file_state_statepb_state_proto_msgTypes[224]
+	mi := &file_state_statepb_state_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19048,7 +19453,7 @@ func (x *Reach) String() string {
 func (*Reach) ProtoMessage() {}
 
 func (x *Reach) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[224]
+	mi := &file_state_statepb_state_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19061,7 +19466,7 @@ func (x *Reach) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reach.ProtoReflect.Descriptor instead.
 func (*Reach) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{224}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *Reach) GetPlaces() []*ReachPlace {
@@ -19083,7 +19488,7 @@ type Author struct {
 
 func (x *Author) Reset() {
 	*x = Author{}
-	mi := &file_state_statepb_state_proto_msgTypes[225]
+	mi := &file_state_statepb_state_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19095,7 +19500,7 @@ func (x *Author) String() string {
 func (*Author) ProtoMessage() {}
 
 func (x *Author) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[225]
+	mi := &file_state_statepb_state_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19108,7 +19513,7 @@ func (x *Author) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Author.ProtoReflect.Descriptor instead.
 func (*Author) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{225}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *Author) GetId() string {
@@ -19143,7 +19548,7 @@ type Authorship struct {
 
 func (x *Authorship) Reset() {
 	*x = Authorship{}
-	mi := &file_state_statepb_state_proto_msgTypes[226]
+	mi := &file_state_statepb_state_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19155,7 +19560,7 @@ func (x *Authorship) String() string {
 func (*Authorship) ProtoMessage() {}
 
 func (x *Authorship) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[226]
+	mi := &file_state_statepb_state_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19168,7 +19573,7 @@ func (x *Authorship) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Authorship.ProtoReflect.Descriptor instead.
 func (*Authorship) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{226}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *Authorship) GetMaker() *Author {
@@ -19196,7 +19601,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_state_statepb_state_proto_msgTypes[227]
+	mi := &file_state_statepb_state_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19208,7 +19613,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_state_statepb_state_proto_msgTypes[227]
+	mi := &file_state_statepb_state_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19221,7 +19626,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_state_statepb_state_proto_rawDescGZIP(), []int{227}
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *Adopt) GetKind() string {
@@ -19262,7 +19667,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\toperation\x18\x04 \x01(\tR\toperation\"9\n" +
 	"\vIdempotency\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
-	"\arequest\x18\x02 \x01(\fR\arequest\"\xe2:\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\"\xd2=\n" +
 	"\tOperation\x12=\n" +
 	"\vcreate_link\x18\x01 \x01(\v2\x1a.suodi.state.v1.CreateLinkH\x00R\n" +
 	"createLink\x12=\n" +
@@ -19399,7 +19804,18 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\rpost_to_group\x18\xac\a \x01(\v2\x1b.suodi.state.v1.PostToGroupH\x00R\vpostToGroup\x12.\n" +
 	"\x05adopt\x18\xcc\b \x01(\v2\x15.suodi.state.v1.AdoptH\x00R\x05adopt\x128\n" +
 	"\tput_guard\x18\xba\t \x01(\v2\x18.suodi.state.v1.PutGuardH\x00R\bputGuard\x128\n" +
-	"\tnote_risk\x18\xbb\t \x01(\v2\x18.suodi.state.v1.NoteRiskH\x00R\bnoteRiskB\v\n" +
+	"\tnote_risk\x18\xbb\t \x01(\v2\x18.suodi.state.v1.NoteRiskH\x00R\bnoteRisk\x12H\n" +
+	"\x0fnote_site_paths\x18\xc6\n" +
+	" \x01(\v2\x1d.suodi.state.v1.NoteSitePathsH\x00R\rnoteSitePaths\x12N\n" +
+	"\x11delete_site_paths\x18\xc7\n" +
+	" \x01(\v2\x1f.suodi.state.v1.DeleteSitePathsH\x00R\x0fdeleteSitePaths\x12K\n" +
+	"\x10put_sitemap_part\x18\xc8\n" +
+	" \x01(\v2\x1e.suodi.state.v1.PutSitemapPartH\x00R\x0eputSitemapPart\x12>\n" +
+	"\vput_sitemap\x18\xc9\n" +
+	" \x01(\v2\x1a.suodi.state.v1.PutSitemapH\x00R\n" +
+	"putSitemap\x12G\n" +
+	"\x0edelete_sitemap\x18\xca\n" +
+	" \x01(\v2\x1d.suodi.state.v1.DeleteSitemapH\x00R\rdeleteSitemapB\v\n" +
 	"\toperationJ\x04\b0\x101\"T\n" +
 	"\tKnownEdge\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
@@ -20123,7 +20539,27 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x05links\x18\x06 \x03(\v2\x19.suodi.state.v1.EventLinkR\x05links\x12-\n" +
 	"\x03all\x18\xdc\x01 \x03(\v2\x1a.suodi.state.v1.EventSlugsR\x03all\x12\x17\n" +
 	"\amail_to\x18\a \x01(\tR\x06mailTo\x12\x1a\n" +
-	"\bcampaign\x18\b \x01(\tR\bcampaign\":\n" +
+	"\bcampaign\x18\b \x01(\tR\bcampaign\"?\n" +
+	"\rNoteSitePaths\x12.\n" +
+	"\x05sites\x18\x01 \x03(\v2\x18.suodi.feed.v1.SitePathsR\x05sites\")\n" +
+	"\x0fDeleteSitePaths\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\"U\n" +
+	"\aSitemap\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
+	"\x05parts\x18\x02 \x01(\rR\x05parts\x12\x14\n" +
+	"\x05pages\x18\x03 \x01(\rR\x05pages\x12\x0e\n" +
+	"\x02at\x18\x04 \x01(\x03R\x02at\"`\n" +
+	"\x0ePutSitemapPart\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04part\x18\x03 \x01(\rR\x04part\x12\x12\n" +
+	"\x04data\x18\x04 \x01(\fR\x04data\"W\n" +
+	"\n" +
+	"PutSitemap\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x121\n" +
+	"\asitemap\x18\x02 \x01(\v2\x17.suodi.state.v1.SitemapR\asitemap\"'\n" +
+	"\rDeleteSitemap\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\":\n" +
 	"\n" +
 	"EventSlugs\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x14\n" +
@@ -20962,7 +21398,7 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 }
 
 var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 228)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 234)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
@@ -21119,97 +21555,104 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*Webhook)(nil),              // 152: suodi.state.v1.Webhook
 	(*Outbox)(nil),               // 153: suodi.state.v1.Outbox
 	(*Event)(nil),                // 154: suodi.state.v1.Event
-	(*EventSlugs)(nil),           // 155: suodi.state.v1.EventSlugs
-	(*EventLog)(nil),             // 156: suodi.state.v1.EventLog
-	(*EventLink)(nil),            // 157: suodi.state.v1.EventLink
-	(*EventPost)(nil),            // 158: suodi.state.v1.EventPost
-	(*EventSlot)(nil),            // 159: suodi.state.v1.EventSlot
-	(*Delivery)(nil),             // 160: suodi.state.v1.Delivery
-	(*Result)(nil),               // 161: suodi.state.v1.Result
-	(*Outcome)(nil),              // 162: suodi.state.v1.Outcome
-	(*Import)(nil),               // 163: suodi.state.v1.Import
-	(*RowSpan)(nil),              // 164: suodi.state.v1.RowSpan
-	(*Link)(nil),                 // 165: suodi.state.v1.Link
-	(*LinkPlace)(nil),            // 166: suodi.state.v1.LinkPlace
-	(*LinkReach)(nil),            // 167: suodi.state.v1.LinkReach
-	(*Week)(nil),                 // 168: suodi.state.v1.Week
-	(*Entry)(nil),                // 169: suodi.state.v1.Entry
-	(*Live)(nil),                 // 170: suodi.state.v1.Live
-	(*FormerTopic)(nil),          // 171: suodi.state.v1.FormerTopic
-	(*Slot)(nil),                 // 172: suodi.state.v1.Slot
-	(*Quota)(nil),                // 173: suodi.state.v1.Quota
-	(*Route)(nil),                // 174: suodi.state.v1.Route
-	(*Split)(nil),                // 175: suodi.state.v1.Split
-	(*Share)(nil),                // 176: suodi.state.v1.Share
-	(*Utm)(nil),                  // 177: suodi.state.v1.Utm
-	(*DeepLinks)(nil),            // 178: suodi.state.v1.DeepLinks
-	(*Card)(nil),                 // 179: suodi.state.v1.Card
-	(*Domain)(nil),               // 180: suodi.state.v1.Domain
-	(*Filter)(nil),               // 181: suodi.state.v1.Filter
-	(*Canary)(nil),               // 182: suodi.state.v1.Canary
-	(*FilterEvent)(nil),          // 183: suodi.state.v1.FilterEvent
-	(*FilterVersion)(nil),        // 184: suodi.state.v1.FilterVersion
-	(*Upload)(nil),               // 185: suodi.state.v1.Upload
-	(*Chain)(nil),                // 186: suodi.state.v1.Chain
-	(*Place)(nil),                // 187: suodi.state.v1.Place
-	(*Token)(nil),                // 188: suodi.state.v1.Token
-	(*Session)(nil),              // 189: suodi.state.v1.Session
-	(*User)(nil),                 // 190: suodi.state.v1.User
-	(*Role)(nil),                 // 191: suodi.state.v1.Role
-	(*Passkey)(nil),              // 192: suodi.state.v1.Passkey
-	(*Identity)(nil),             // 193: suodi.state.v1.Identity
-	(*Provider)(nil),             // 194: suodi.state.v1.Provider
-	(*GroupRole)(nil),            // 195: suodi.state.v1.GroupRole
-	(*Mail)(nil),                 // 196: suodi.state.v1.Mail
-	(*Space)(nil),                // 197: suodi.state.v1.Space
-	(*Report)(nil),               // 198: suodi.state.v1.Report
-	(*Invitation)(nil),           // 199: suodi.state.v1.Invitation
-	(*AuditRecord)(nil),          // 200: suodi.state.v1.AuditRecord
-	(*AuditEntity)(nil),          // 201: suodi.state.v1.AuditEntity
-	(*AuditLog)(nil),             // 202: suodi.state.v1.AuditLog
-	(*Authority)(nil),            // 203: suodi.state.v1.Authority
-	(*SigningKey)(nil),           // 204: suodi.state.v1.SigningKey
-	(*JoinToken)(nil),            // 205: suodi.state.v1.JoinToken
-	(*NodeIdentity)(nil),         // 206: suodi.state.v1.NodeIdentity
-	(*NodeCertificate)(nil),      // 207: suodi.state.v1.NodeCertificate
-	(*Revoked)(nil),              // 208: suodi.state.v1.Revoked
-	(*CachedResult)(nil),         // 209: suodi.state.v1.CachedResult
-	(*Template)(nil),             // 210: suodi.state.v1.Template
-	(*KitUse)(nil),               // 211: suodi.state.v1.KitUse
-	(*PutKitUse)(nil),            // 212: suodi.state.v1.PutKitUse
-	(*DeleteKitUse)(nil),         // 213: suodi.state.v1.DeleteKitUse
-	(*LinkPage)(nil),             // 214: suodi.state.v1.LinkPage
-	(*Button)(nil),               // 215: suodi.state.v1.Button
-	(*Campaign)(nil),             // 216: suodi.state.v1.Campaign
-	(*ReportRecipients)(nil),     // 217: suodi.state.v1.ReportRecipients
-	(*MailRecipient)(nil),        // 218: suodi.state.v1.MailRecipient
-	(*ChosenWebhook)(nil),        // 219: suodi.state.v1.ChosenWebhook
-	(*SaleSum)(nil),              // 220: suodi.state.v1.SaleSum
-	(*Customer)(nil),             // 221: suodi.state.v1.Customer
-	(*CustomerBook)(nil),         // 222: suodi.state.v1.CustomerBook
-	(*Tiers)(nil),                // 223: suodi.state.v1.Tiers
-	(*Partner)(nil),              // 224: suodi.state.v1.Partner
-	(*PartnerTerms)(nil),         // 225: suodi.state.v1.PartnerTerms
-	(*Commission)(nil),           // 226: suodi.state.v1.Commission
-	(*CommissionRefund)(nil),     // 227: suodi.state.v1.CommissionRefund
-	(*SharedPage)(nil),           // 228: suodi.state.v1.SharedPage
-	(*ReachPlace)(nil),           // 229: suodi.state.v1.ReachPlace
-	(*Reach)(nil),                // 230: suodi.state.v1.Reach
-	(*Author)(nil),               // 231: suodi.state.v1.Author
-	(*Authorship)(nil),           // 232: suodi.state.v1.Authorship
-	(*Adopt)(nil),                // 233: suodi.state.v1.Adopt
-	(*feedpb.Revision)(nil),      // 234: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 235: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 236: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 237: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 238: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 239: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 240: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 241: suodi.feed.v1.LeaseRest
-	(*feedpb.Lease)(nil),         // 242: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 243: suodi.feed.v1.FilterBinding
-	(*feedpb.Origin)(nil),        // 244: suodi.feed.v1.Origin
-	(*feedpb.Header)(nil),        // 245: suodi.feed.v1.Header
+	(*NoteSitePaths)(nil),        // 155: suodi.state.v1.NoteSitePaths
+	(*DeleteSitePaths)(nil),      // 156: suodi.state.v1.DeleteSitePaths
+	(*Sitemap)(nil),              // 157: suodi.state.v1.Sitemap
+	(*PutSitemapPart)(nil),       // 158: suodi.state.v1.PutSitemapPart
+	(*PutSitemap)(nil),           // 159: suodi.state.v1.PutSitemap
+	(*DeleteSitemap)(nil),        // 160: suodi.state.v1.DeleteSitemap
+	(*EventSlugs)(nil),           // 161: suodi.state.v1.EventSlugs
+	(*EventLog)(nil),             // 162: suodi.state.v1.EventLog
+	(*EventLink)(nil),            // 163: suodi.state.v1.EventLink
+	(*EventPost)(nil),            // 164: suodi.state.v1.EventPost
+	(*EventSlot)(nil),            // 165: suodi.state.v1.EventSlot
+	(*Delivery)(nil),             // 166: suodi.state.v1.Delivery
+	(*Result)(nil),               // 167: suodi.state.v1.Result
+	(*Outcome)(nil),              // 168: suodi.state.v1.Outcome
+	(*Import)(nil),               // 169: suodi.state.v1.Import
+	(*RowSpan)(nil),              // 170: suodi.state.v1.RowSpan
+	(*Link)(nil),                 // 171: suodi.state.v1.Link
+	(*LinkPlace)(nil),            // 172: suodi.state.v1.LinkPlace
+	(*LinkReach)(nil),            // 173: suodi.state.v1.LinkReach
+	(*Week)(nil),                 // 174: suodi.state.v1.Week
+	(*Entry)(nil),                // 175: suodi.state.v1.Entry
+	(*Live)(nil),                 // 176: suodi.state.v1.Live
+	(*FormerTopic)(nil),          // 177: suodi.state.v1.FormerTopic
+	(*Slot)(nil),                 // 178: suodi.state.v1.Slot
+	(*Quota)(nil),                // 179: suodi.state.v1.Quota
+	(*Route)(nil),                // 180: suodi.state.v1.Route
+	(*Split)(nil),                // 181: suodi.state.v1.Split
+	(*Share)(nil),                // 182: suodi.state.v1.Share
+	(*Utm)(nil),                  // 183: suodi.state.v1.Utm
+	(*DeepLinks)(nil),            // 184: suodi.state.v1.DeepLinks
+	(*Card)(nil),                 // 185: suodi.state.v1.Card
+	(*Domain)(nil),               // 186: suodi.state.v1.Domain
+	(*Filter)(nil),               // 187: suodi.state.v1.Filter
+	(*Canary)(nil),               // 188: suodi.state.v1.Canary
+	(*FilterEvent)(nil),          // 189: suodi.state.v1.FilterEvent
+	(*FilterVersion)(nil),        // 190: suodi.state.v1.FilterVersion
+	(*Upload)(nil),               // 191: suodi.state.v1.Upload
+	(*Chain)(nil),                // 192: suodi.state.v1.Chain
+	(*Place)(nil),                // 193: suodi.state.v1.Place
+	(*Token)(nil),                // 194: suodi.state.v1.Token
+	(*Session)(nil),              // 195: suodi.state.v1.Session
+	(*User)(nil),                 // 196: suodi.state.v1.User
+	(*Role)(nil),                 // 197: suodi.state.v1.Role
+	(*Passkey)(nil),              // 198: suodi.state.v1.Passkey
+	(*Identity)(nil),             // 199: suodi.state.v1.Identity
+	(*Provider)(nil),             // 200: suodi.state.v1.Provider
+	(*GroupRole)(nil),            // 201: suodi.state.v1.GroupRole
+	(*Mail)(nil),                 // 202: suodi.state.v1.Mail
+	(*Space)(nil),                // 203: suodi.state.v1.Space
+	(*Report)(nil),               // 204: suodi.state.v1.Report
+	(*Invitation)(nil),           // 205: suodi.state.v1.Invitation
+	(*AuditRecord)(nil),          // 206: suodi.state.v1.AuditRecord
+	(*AuditEntity)(nil),          // 207: suodi.state.v1.AuditEntity
+	(*AuditLog)(nil),             // 208: suodi.state.v1.AuditLog
+	(*Authority)(nil),            // 209: suodi.state.v1.Authority
+	(*SigningKey)(nil),           // 210: suodi.state.v1.SigningKey
+	(*JoinToken)(nil),            // 211: suodi.state.v1.JoinToken
+	(*NodeIdentity)(nil),         // 212: suodi.state.v1.NodeIdentity
+	(*NodeCertificate)(nil),      // 213: suodi.state.v1.NodeCertificate
+	(*Revoked)(nil),              // 214: suodi.state.v1.Revoked
+	(*CachedResult)(nil),         // 215: suodi.state.v1.CachedResult
+	(*Template)(nil),             // 216: suodi.state.v1.Template
+	(*KitUse)(nil),               // 217: suodi.state.v1.KitUse
+	(*PutKitUse)(nil),            // 218: suodi.state.v1.PutKitUse
+	(*DeleteKitUse)(nil),         // 219: suodi.state.v1.DeleteKitUse
+	(*LinkPage)(nil),             // 220: suodi.state.v1.LinkPage
+	(*Button)(nil),               // 221: suodi.state.v1.Button
+	(*Campaign)(nil),             // 222: suodi.state.v1.Campaign
+	(*ReportRecipients)(nil),     // 223: suodi.state.v1.ReportRecipients
+	(*MailRecipient)(nil),        // 224: suodi.state.v1.MailRecipient
+	(*ChosenWebhook)(nil),        // 225: suodi.state.v1.ChosenWebhook
+	(*SaleSum)(nil),              // 226: suodi.state.v1.SaleSum
+	(*Customer)(nil),             // 227: suodi.state.v1.Customer
+	(*CustomerBook)(nil),         // 228: suodi.state.v1.CustomerBook
+	(*Tiers)(nil),                // 229: suodi.state.v1.Tiers
+	(*Partner)(nil),              // 230: suodi.state.v1.Partner
+	(*PartnerTerms)(nil),         // 231: suodi.state.v1.PartnerTerms
+	(*Commission)(nil),           // 232: suodi.state.v1.Commission
+	(*CommissionRefund)(nil),     // 233: suodi.state.v1.CommissionRefund
+	(*SharedPage)(nil),           // 234: suodi.state.v1.SharedPage
+	(*ReachPlace)(nil),           // 235: suodi.state.v1.ReachPlace
+	(*Reach)(nil),                // 236: suodi.state.v1.Reach
+	(*Author)(nil),               // 237: suodi.state.v1.Author
+	(*Authorship)(nil),           // 238: suodi.state.v1.Authorship
+	(*Adopt)(nil),                // 239: suodi.state.v1.Adopt
+	(*feedpb.Revision)(nil),      // 240: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 241: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 242: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 243: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 244: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 245: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 246: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 247: suodi.feed.v1.LeaseRest
+	(*feedpb.SitePaths)(nil),     // 248: suodi.feed.v1.SitePaths
+	(*feedpb.Lease)(nil),         // 249: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 250: suodi.feed.v1.FilterBinding
+	(*feedpb.Origin)(nil),        // 251: suodi.feed.v1.Origin
+	(*feedpb.Header)(nil),        // 252: suodi.feed.v1.Header
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	8,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -21315,219 +21758,226 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	68,  // 100: suodi.state.v1.Operation.put_share:type_name -> suodi.state.v1.PutShare
 	69,  // 101: suodi.state.v1.Operation.delete_share:type_name -> suodi.state.v1.DeleteShare
 	70,  // 102: suodi.state.v1.Operation.announce:type_name -> suodi.state.v1.Announce
-	212, // 103: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
-	213, // 104: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
+	218, // 103: suodi.state.v1.Operation.put_kit_use:type_name -> suodi.state.v1.PutKitUse
+	219, // 104: suodi.state.v1.Operation.delete_kit_use:type_name -> suodi.state.v1.DeleteKitUse
 	78,  // 105: suodi.state.v1.Operation.change_customers:type_name -> suodi.state.v1.ChangeCustomers
 	79,  // 106: suodi.state.v1.Operation.put_tiers:type_name -> suodi.state.v1.PutTiers
 	80,  // 107: suodi.state.v1.Operation.put_partner:type_name -> suodi.state.v1.PutPartner
 	81,  // 108: suodi.state.v1.Operation.delete_partner:type_name -> suodi.state.v1.DeletePartner
 	82,  // 109: suodi.state.v1.Operation.settle_commissions:type_name -> suodi.state.v1.SettleCommissions
 	149, // 110: suodi.state.v1.Operation.post_to_group:type_name -> suodi.state.v1.PostToGroup
-	233, // 111: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
+	239, // 111: suodi.state.v1.Operation.adopt:type_name -> suodi.state.v1.Adopt
 	40,  // 112: suodi.state.v1.Operation.put_guard:type_name -> suodi.state.v1.PutGuard
 	41,  // 113: suodi.state.v1.Operation.note_risk:type_name -> suodi.state.v1.NoteRisk
-	10,  // 114: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
-	13,  // 115: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	234, // 116: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
-	15,  // 117: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
-	18,  // 118: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	234, // 119: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	234, // 120: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
-	18,  // 121: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	235, // 122: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
-	27,  // 123: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
-	26,  // 124: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	236, // 125: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	236, // 126: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
-	29,  // 127: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	236, // 128: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
-	165, // 129: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
-	165, // 130: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	234, // 131: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	234, // 132: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	234, // 133: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
-	165, // 134: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	234, // 135: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	180, // 136: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	234, // 137: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	237, // 138: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	234, // 139: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	234, // 140: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	234, // 141: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
-	48,  // 142: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
-	49,  // 143: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	234, // 144: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
-	48,  // 145: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
-	49,  // 146: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	234, // 147: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	234, // 148: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	203, // 149: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	205, // 150: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	207, // 151: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	207, // 152: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	204, // 153: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	234, // 154: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	234, // 155: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	187, // 156: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	234, // 157: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	188, // 158: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	210, // 159: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	234, // 160: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	234, // 161: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	216, // 162: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	234, // 163: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	234, // 164: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	228, // 165: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	234, // 166: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	234, // 167: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
-	157, // 168: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	238, // 169: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
-	75,  // 170: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
-	220, // 171: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
-	4,   // 172: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
-	238, // 173: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
-	226, // 174: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
-	5,   // 175: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	223, // 176: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	224, // 177: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	234, // 178: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	234, // 179: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	234, // 180: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	226, // 181: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	190, // 182: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	234, // 183: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	234, // 184: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	198, // 185: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	234, // 186: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	234, // 187: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	197, // 188: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	234, // 189: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	234, // 190: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	199, // 191: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	188, // 192: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	194, // 193: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	234, // 194: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	234, // 195: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
-	97,  // 196: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
-	234, // 197: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
-	193, // 198: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
-	196, // 199: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	234, // 200: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	239, // 201: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
-	103, // 202: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	201, // 203: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
-	0,   // 204: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
-	108, // 205: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
-	109, // 206: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
-	165, // 207: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	234, // 208: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
-	2,   // 209: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
-	113, // 210: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	234, // 211: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	240, // 212: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	241, // 213: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
-	119, // 214: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
-	120, // 215: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
-	165, // 216: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
-	130, // 217: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
-	131, // 218: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
-	129, // 219: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
-	138, // 220: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	234, // 221: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	234, // 222: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
-	138, // 223: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	234, // 224: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	136, // 225: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
-	135, // 226: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	234, // 227: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	138, // 228: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
-	152, // 229: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	234, // 230: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	234, // 231: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
-	160, // 232: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
-	160, // 233: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
-	157, // 234: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	234, // 235: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	232, // 236: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
-	157, // 237: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
-	155, // 238: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
-	159, // 239: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
-	158, // 240: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
-	154, // 241: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
-	162, // 242: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
-	1,   // 243: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	234, // 244: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
-	165, // 245: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	237, // 246: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	181, // 247: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	206, // 248: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
-	163, // 249: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	242, // 250: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	236, // 251: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
-	75,  // 252: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
-	2,   // 253: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
-	164, // 254: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	243, // 255: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	173, // 256: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	174, // 257: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	175, // 258: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	177, // 259: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	178, // 260: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	179, // 261: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
-	170, // 262: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
-	168, // 263: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	214, // 264: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
-	169, // 265: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	172, // 266: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	171, // 267: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
-	176, // 268: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	243, // 269: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	244, // 270: suodi.state.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
-	245, // 271: suodi.state.v1.Domain.headers:type_name -> suodi.feed.v1.Header
-	182, // 272: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	49,  // 273: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	234, // 274: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 275: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	49,  // 276: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	187, // 277: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	189, // 278: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	191, // 279: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	192, // 280: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	193, // 281: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	191, // 282: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	195, // 283: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	191, // 284: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	191, // 285: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	231, // 286: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
-	7,   // 287: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	234, // 288: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	201, // 289: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	234, // 290: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	234, // 291: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	207, // 292: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	161, // 293: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	211, // 294: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	234, // 295: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	234, // 296: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	215, // 297: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	230, // 298: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
-	232, // 299: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
-	217, // 300: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
-	218, // 301: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
-	219, // 302: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
-	225, // 303: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	232, // 304: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
-	227, // 305: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	230, // 306: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
-	232, // 307: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
-	229, // 308: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
-	231, // 309: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
-	231, // 310: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
-	311, // [311:311] is the sub-list for method output_type
-	311, // [311:311] is the sub-list for method input_type
-	311, // [311:311] is the sub-list for extension type_name
-	311, // [311:311] is the sub-list for extension extendee
-	0,   // [0:311] is the sub-list for field type_name
+	155, // 114: suodi.state.v1.Operation.note_site_paths:type_name -> suodi.state.v1.NoteSitePaths
+	156, // 115: suodi.state.v1.Operation.delete_site_paths:type_name -> suodi.state.v1.DeleteSitePaths
+	158, // 116: suodi.state.v1.Operation.put_sitemap_part:type_name -> suodi.state.v1.PutSitemapPart
+	159, // 117: suodi.state.v1.Operation.put_sitemap:type_name -> suodi.state.v1.PutSitemap
+	160, // 118: suodi.state.v1.Operation.delete_sitemap:type_name -> suodi.state.v1.DeleteSitemap
+	10,  // 119: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
+	13,  // 120: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
+	240, // 121: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	15,  // 122: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
+	18,  // 123: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
+	240, // 124: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	240, // 125: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	18,  // 126: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
+	241, // 127: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	27,  // 128: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
+	26,  // 129: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
+	242, // 130: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	242, // 131: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	29,  // 132: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
+	242, // 133: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	171, // 134: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
+	171, // 135: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
+	240, // 136: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	240, // 137: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	240, // 138: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	171, // 139: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
+	240, // 140: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	186, // 141: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	240, // 142: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	243, // 143: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	240, // 144: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	240, // 145: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	240, // 146: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	48,  // 147: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
+	49,  // 148: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
+	240, // 149: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	48,  // 150: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
+	49,  // 151: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
+	240, // 152: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	240, // 153: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	209, // 154: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	211, // 155: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	213, // 156: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	213, // 157: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	210, // 158: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	240, // 159: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	240, // 160: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	193, // 161: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	240, // 162: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	194, // 163: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	216, // 164: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	240, // 165: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	240, // 166: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	222, // 167: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	240, // 168: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	240, // 169: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	234, // 170: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	240, // 171: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	240, // 172: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	163, // 173: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
+	244, // 174: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	75,  // 175: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
+	226, // 176: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
+	4,   // 177: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
+	244, // 178: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
+	232, // 179: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
+	5,   // 180: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
+	229, // 181: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	230, // 182: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	240, // 183: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	240, // 184: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	240, // 185: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	232, // 186: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	196, // 187: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	240, // 188: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	240, // 189: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	204, // 190: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	240, // 191: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	240, // 192: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	203, // 193: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	240, // 194: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	240, // 195: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	205, // 196: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	194, // 197: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	200, // 198: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	240, // 199: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	240, // 200: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	97,  // 201: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
+	240, // 202: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	199, // 203: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	202, // 204: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	240, // 205: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	245, // 206: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	103, // 207: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
+	207, // 208: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	0,   // 209: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
+	108, // 210: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
+	109, // 211: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
+	171, // 212: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
+	240, // 213: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	2,   // 214: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
+	113, // 215: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
+	240, // 216: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	246, // 217: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	247, // 218: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	119, // 219: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
+	120, // 220: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
+	171, // 221: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
+	130, // 222: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
+	131, // 223: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
+	129, // 224: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
+	138, // 225: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	240, // 226: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	240, // 227: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	138, // 228: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	240, // 229: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	136, // 230: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
+	135, // 231: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
+	240, // 232: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	138, // 233: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
+	152, // 234: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
+	240, // 235: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	240, // 236: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	166, // 237: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
+	166, // 238: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
+	163, // 239: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
+	240, // 240: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	238, // 241: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
+	163, // 242: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
+	161, // 243: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
+	248, // 244: suodi.state.v1.NoteSitePaths.sites:type_name -> suodi.feed.v1.SitePaths
+	157, // 245: suodi.state.v1.PutSitemap.sitemap:type_name -> suodi.state.v1.Sitemap
+	165, // 246: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
+	164, // 247: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
+	154, // 248: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
+	168, // 249: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
+	1,   // 250: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
+	240, // 251: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	171, // 252: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
+	243, // 253: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	187, // 254: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	212, // 255: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	169, // 256: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
+	249, // 257: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	242, // 258: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	75,  // 259: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
+	2,   // 260: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
+	170, // 261: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
+	250, // 262: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	179, // 263: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	180, // 264: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	181, // 265: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	183, // 266: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	184, // 267: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	185, // 268: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	176, // 269: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
+	174, // 270: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
+	220, // 271: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	175, // 272: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
+	178, // 273: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	177, // 274: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
+	182, // 275: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	250, // 276: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	251, // 277: suodi.state.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	252, // 278: suodi.state.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	188, // 279: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	49,  // 280: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	240, // 281: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 282: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	49,  // 283: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	193, // 284: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	195, // 285: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	197, // 286: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	198, // 287: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	199, // 288: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	197, // 289: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	201, // 290: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	197, // 291: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	197, // 292: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	237, // 293: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	7,   // 294: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	240, // 295: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	207, // 296: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	240, // 297: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	240, // 298: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	213, // 299: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	167, // 300: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	217, // 301: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	240, // 302: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	240, // 303: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	221, // 304: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	236, // 305: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	238, // 306: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	223, // 307: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
+	224, // 308: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
+	225, // 309: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
+	231, // 310: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	238, // 311: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	233, // 312: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	236, // 313: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	238, // 314: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	235, // 315: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	237, // 316: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	237, // 317: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	318, // [318:318] is the sub-list for method output_type
+	318, // [318:318] is the sub-list for method input_type
+	318, // [318:318] is the sub-list for extension type_name
+	318, // [318:318] is the sub-list for extension extendee
+	0,   // [0:318] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -21646,8 +22096,13 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_Adopt)(nil),
 		(*Operation_PutGuard)(nil),
 		(*Operation_NoteRisk)(nil),
+		(*Operation_NoteSitePaths)(nil),
+		(*Operation_DeleteSitePaths)(nil),
+		(*Operation_PutSitemapPart)(nil),
+		(*Operation_PutSitemap)(nil),
+		(*Operation_DeleteSitemap)(nil),
 	}
-	file_state_statepb_state_proto_msgTypes[183].OneofWrappers = []any{
+	file_state_statepb_state_proto_msgTypes[189].OneofWrappers = []any{
 		(*Session_Token)(nil),
 		(*Session_User)(nil),
 	}
@@ -21657,7 +22112,7 @@ func file_state_statepb_state_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   228,
+			NumMessages:   234,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

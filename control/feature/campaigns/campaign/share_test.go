@@ -20,7 +20,9 @@ func TestShareHidesSlugsOfGroups(t *testing.T) {
 
 func TestShareNamesUntitledLinks(t *testing.T) {
 	t.Parallel()
-	results := campaign.Results{Links: []campaign.Place{{Slug: "secret", Title: "secret", Channel: "newsletter · mail"}}}
+	results := campaign.Results{
+		Links: []campaign.Place{{Slug: "secret", Title: "secret", Channel: "newsletter · mail"}},
+	}
 	results.Share()
 	if got := results.Links[0].Title; got != "newsletter · mail" {
 		t.Errorf("it is called %q", got)

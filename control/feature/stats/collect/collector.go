@@ -82,6 +82,9 @@ func (c *Collector) Collect(ctx context.Context, edge string, batch *clicks.Batc
 		receipt.Sales, err = c.config.addSales(ctx, batch.Sales)
 		return receipt, err
 	}
+	if len(batch.Paths) > 0 {
+		return receipt, c.config.addPaths(ctx, batch.Paths)
+	}
 	sums, err := batch.Check()
 	if err != nil {
 		c.config.Logger.Error("cannot count clicks from edge", "edge", edge, "spool", batch.Spool, "error", err)

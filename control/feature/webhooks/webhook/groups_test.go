@@ -20,8 +20,15 @@ func TestGroups(t *testing.T) {
 		},
 	}}}
 	for format, want := range map[string][]string{
-		webhook.WeCom: {"今天有 2 个群码要换", "有 1 个群快满了", "福利群 · 一群", "已停用", "还没有群码", "还剩 18 个名额", "https://console.example/replace#a-1", "#a-3"},
-		webhook.Slack: {"Group codes to replace today: 2", "need a spare group: 1", "ended", "has no code yet", "18 places left", "https://console.example/replace#a-2"},
+		webhook.WeCom: {
+			"今天有 2 个群码要换", "有 1 个群快满了",
+			"福利群 · 一群", "已停用", "还没有群码", "还剩 18 个名额",
+			"https://console.example/replace#a-1", "#a-3",
+		},
+		webhook.Slack: {
+			"Group codes to replace today: 2", "need a spare group: 1",
+			"ended", "has no code yet", "18 places left", "https://console.example/replace#a-2",
+		},
 	} {
 		o := newOutbox(&statepb.Webhook{Name: "h", Url: "https://hooks.example/", Format: format}, due)
 		o.slotLink = func(_ context.Context, _, slug string, slot uint32) string {

@@ -2515,6 +2515,7 @@ type Ask struct {
 	//	*Ask_Explain
 	//	*Ask_Sample
 	//	*Ask_Clicks
+	//	*Ask_Addresses
 	Ask           isAsk_Ask `protobuf_oneof:"ask"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2591,6 +2592,15 @@ func (x *Ask) GetClicks() *WaitingClicks {
 	return nil
 }
 
+func (x *Ask) GetAddresses() *TryAddresses {
+	if x != nil {
+		if x, ok := x.Ask.(*Ask_Addresses); ok {
+			return x.Addresses
+		}
+	}
+	return nil
+}
+
 type isAsk_Ask interface {
 	isAsk_Ask()
 }
@@ -2607,11 +2617,17 @@ type Ask_Clicks struct {
 	Clicks *WaitingClicks `protobuf:"bytes,4,opt,name=clicks,proto3,oneof"` // sent to all edges
 }
 
+type Ask_Addresses struct {
+	Addresses *TryAddresses `protobuf:"bytes,1350,opt,name=addresses,proto3,oneof"`
+}
+
 func (*Ask_Explain) isAsk_Ask() {}
 
 func (*Ask_Sample) isAsk_Ask() {}
 
 func (*Ask_Clicks) isAsk_Ask() {}
+
+func (*Ask_Addresses) isAsk_Ask() {}
 
 // WaitingClicks requests clicks on some subjects that are counted but not sent
 // yet.
@@ -2803,6 +2819,128 @@ func (x *ExplainVisit) GetNextVisit() uint64 {
 	return 0
 }
 
+// TryAddresses asks what a browser would get at some addresses of a site. They are no clicks.
+type TryAddresses struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Targets       []string               `protobuf:"bytes,2,rep,name=targets,proto3" json:"targets,omitempty"`                       // paths with their queries, as a browser sends them
+	AskOrigin     bool                   `protobuf:"varint,3,opt,name=ask_origin,json=askOrigin,proto3" json:"ask_origin,omitempty"` // where no link or rule answers
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TryAddresses) Reset() {
+	*x = TryAddresses{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TryAddresses) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TryAddresses) ProtoMessage() {}
+
+func (x *TryAddresses) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TryAddresses.ProtoReflect.Descriptor instead.
+func (*TryAddresses) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *TryAddresses) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *TryAddresses) GetTargets() []string {
+	if x != nil {
+		return x.Targets
+	}
+	return nil
+}
+
+func (x *TryAddresses) GetAskOrigin() bool {
+	if x != nil {
+		return x.AskOrigin
+	}
+	return false
+}
+
+// TriedAddress is what a browser would get.
+type TriedAddress struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Status        uint32                 `protobuf:"varint,1,opt,name=status,proto3" json:"status,omitempty"` // 0: there is an error, or the origin was not asked
+	Location      string                 `protobuf:"bytes,2,opt,name=location,proto3" json:"location,omitempty"`
+	Error         string                 `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TriedAddress) Reset() {
+	*x = TriedAddress{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TriedAddress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TriedAddress) ProtoMessage() {}
+
+func (x *TriedAddress) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TriedAddress.ProtoReflect.Descriptor instead.
+func (*TriedAddress) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *TriedAddress) GetStatus() uint32 {
+	if x != nil {
+		return x.Status
+	}
+	return 0
+}
+
+func (x *TriedAddress) GetLocation() string {
+	if x != nil {
+		return x.Location
+	}
+	return ""
+}
+
+func (x *TriedAddress) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // SampleVisits requests the newest visits.
 type SampleVisits struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2814,7 +2952,7 @@ type SampleVisits struct {
 
 func (x *SampleVisits) Reset() {
 	*x = SampleVisits{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2826,7 +2964,7 @@ func (x *SampleVisits) String() string {
 func (*SampleVisits) ProtoMessage() {}
 
 func (x *SampleVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2839,7 +2977,7 @@ func (x *SampleVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SampleVisits.ProtoReflect.Descriptor instead.
 func (*SampleVisits) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{30}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SampleVisits) GetCount() uint32 {
@@ -2865,13 +3003,14 @@ type Answer struct {
 	Visits        [][]byte               `protobuf:"bytes,4,rep,name=visits,proto3" json:"visits,omitempty"`           // encoded by package abi, newest first
 	Clicks        []*ClickWindow         `protobuf:"bytes,5,rep,name=clicks,proto3" json:"clicks,omitempty"`           // of all edges that answered
 	Links         [][]byte               `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`             // key of the visited link, for each of visits
+	Tried         []*TriedAddress        `protobuf:"bytes,1350,rep,name=tried,proto3" json:"tried,omitempty"`          // for the first targets, as many as there was time for
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2883,7 +3022,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2896,7 +3035,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{31}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Answer) GetId() uint64 {
@@ -2941,6 +3080,13 @@ func (x *Answer) GetLinks() [][]byte {
 	return nil
 }
 
+func (x *Answer) GetTried() []*TriedAddress {
+	if x != nil {
+		return x.Tried
+	}
+	return nil
+}
+
 // ClickWindow contains the clicks of a window on the requested subjects; see
 // clicks.Waiting.
 type ClickWindow struct {
@@ -2955,7 +3101,7 @@ type ClickWindow struct {
 
 func (x *ClickWindow) Reset() {
 	*x = ClickWindow{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2967,7 +3113,7 @@ func (x *ClickWindow) String() string {
 func (*ClickWindow) ProtoMessage() {}
 
 func (x *ClickWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2980,7 +3126,7 @@ func (x *ClickWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickWindow.ProtoReflect.Descriptor instead.
 func (*ClickWindow) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{32}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ClickWindow) GetSpool() []byte {
@@ -3025,7 +3171,7 @@ type LeaseRequest struct {
 
 func (x *LeaseRequest) Reset() {
 	*x = LeaseRequest{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3037,7 +3183,7 @@ func (x *LeaseRequest) String() string {
 func (*LeaseRequest) ProtoMessage() {}
 
 func (x *LeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3050,7 +3196,7 @@ func (x *LeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRequest.ProtoReflect.Descriptor instead.
 func (*LeaseRequest) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{33}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *LeaseRequest) GetId() uint64 {
@@ -3089,7 +3235,7 @@ type LeaseClaim struct {
 
 func (x *LeaseClaim) Reset() {
 	*x = LeaseClaim{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3101,7 +3247,7 @@ func (x *LeaseClaim) String() string {
 func (*LeaseClaim) ProtoMessage() {}
 
 func (x *LeaseClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3114,7 +3260,7 @@ func (x *LeaseClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseClaim.ProtoReflect.Descriptor instead.
 func (*LeaseClaim) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{34}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *LeaseClaim) GetKey() []byte {
@@ -3157,7 +3303,7 @@ type LeaseGrant struct {
 
 func (x *LeaseGrant) Reset() {
 	*x = LeaseGrant{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3169,7 +3315,7 @@ func (x *LeaseGrant) String() string {
 func (*LeaseGrant) ProtoMessage() {}
 
 func (x *LeaseGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3182,7 +3328,7 @@ func (x *LeaseGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseGrant.ProtoReflect.Descriptor instead.
 func (*LeaseGrant) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{35}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *LeaseGrant) GetId() uint64 {
@@ -3225,7 +3371,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3237,7 +3383,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3250,7 +3396,7 @@ func (x *Lease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lease.ProtoReflect.Descriptor instead.
 func (*Lease) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{36}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Lease) GetId() uint64 {
@@ -3328,7 +3474,7 @@ type LeaseReport struct {
 
 func (x *LeaseReport) Reset() {
 	*x = LeaseReport{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3340,7 +3486,7 @@ func (x *LeaseReport) String() string {
 func (*LeaseReport) ProtoMessage() {}
 
 func (x *LeaseReport) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3353,7 +3499,7 @@ func (x *LeaseReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseReport.ProtoReflect.Descriptor instead.
 func (*LeaseReport) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{37}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *LeaseReport) GetRests() []*LeaseRest {
@@ -3392,7 +3538,7 @@ type LeaseRest struct {
 
 func (x *LeaseRest) Reset() {
 	*x = LeaseRest{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3404,7 +3550,7 @@ func (x *LeaseRest) String() string {
 func (*LeaseRest) ProtoMessage() {}
 
 func (x *LeaseRest) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3417,7 +3563,7 @@ func (x *LeaseRest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRest.ProtoReflect.Descriptor instead.
 func (*LeaseRest) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{38}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LeaseRest) GetKey() []byte {
@@ -3459,15 +3605,16 @@ type ClickBatch struct {
 	At            *ClickPosition         `protobuf:"bytes,4,opt,name=at,proto3" json:"at,omitempty"`
 	Last          bool                   `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`
 	Gap           bool                   `protobuf:"varint,6,opt,name=gap,proto3" json:"gap,omitempty"`
-	Sums          [][]byte               `protobuf:"bytes,7,rep,name=sums,proto3" json:"sums,omitempty"`     // encoded by package clicks
-	Sales         [][]byte               `protobuf:"bytes,430,rep,name=sales,proto3" json:"sales,omitempty"` // of type Sale; then the batch has no clicks
+	Sums          [][]byte               `protobuf:"bytes,7,rep,name=sums,proto3" json:"sums,omitempty"`      // encoded by package clicks
+	Sales         [][]byte               `protobuf:"bytes,430,rep,name=sales,proto3" json:"sales,omitempty"`  // of type Sale; then the batch has no clicks
+	Paths         []byte                 `protobuf:"bytes,1350,opt,name=paths,proto3" json:"paths,omitempty"` // PassedPaths; then the batch has no clicks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ClickBatch) Reset() {
 	*x = ClickBatch{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3479,7 +3626,7 @@ func (x *ClickBatch) String() string {
 func (*ClickBatch) ProtoMessage() {}
 
 func (x *ClickBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3492,7 +3639,7 @@ func (x *ClickBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickBatch.ProtoReflect.Descriptor instead.
 func (*ClickBatch) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{39}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ClickBatch) GetId() uint64 {
@@ -3551,6 +3698,281 @@ func (x *ClickBatch) GetSales() [][]byte {
 	return nil
 }
 
+func (x *ClickBatch) GetPaths() []byte {
+	if x != nil {
+		return x.Paths
+	}
+	return nil
+}
+
+// PassedPaths says how origins have answered.
+type PassedPaths struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sites         []*SitePaths           `protobuf:"bytes,1,rep,name=sites,proto3" json:"sites,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PassedPaths) Reset() {
+	*x = PassedPaths{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PassedPaths) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PassedPaths) ProtoMessage() {}
+
+func (x *PassedPaths) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PassedPaths.ProtoReflect.Descriptor instead.
+func (*PassedPaths) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *PassedPaths) GetSites() []*SitePaths {
+	if x != nil {
+		return x.Sites
+	}
+	return nil
+}
+
+// SitePaths are paths of one site, as package sitepath spells them.
+type SitePaths struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Missing       []*MissingPath         `protobuf:"bytes,2,rep,name=missing,proto3" json:"missing,omitempty"` // answered with 404
+	Found         []string               `protobuf:"bytes,3,rep,name=found,proto3" json:"found,omitempty"`     // answered with 200
+	Mended        []string               `protobuf:"bytes,4,rep,name=mended,proto3" json:"mended,omitempty"`   // no longer missing; edges send none
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SitePaths) Reset() {
+	*x = SitePaths{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SitePaths) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SitePaths) ProtoMessage() {}
+
+func (x *SitePaths) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SitePaths.ProtoReflect.Descriptor instead.
+func (*SitePaths) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *SitePaths) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *SitePaths) GetMissing() []*MissingPath {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
+func (x *SitePaths) GetFound() []string {
+	if x != nil {
+		return x.Found
+	}
+	return nil
+}
+
+func (x *SitePaths) GetMended() []string {
+	if x != nil {
+		return x.Mended
+	}
+	return nil
+}
+
+// MissingPath has the requests for a path, in the form that is also stored.
+type MissingPath struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Path          string                 `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"` // stored in the key
+	People        uint64                 `protobuf:"varint,2,opt,name=people,proto3" json:"people,omitempty"`
+	Bots          uint64                 `protobuf:"varint,3,opt,name=bots,proto3" json:"bots,omitempty"`
+	Referrers     []*Referrer            `protobuf:"bytes,4,rep,name=referrers,proto3" json:"referrers,omitempty"`             // the most frequent first
+	Queried       bool                   `protobuf:"varint,5,opt,name=queried,proto3" json:"queried,omitempty"`                // some request had parameters that may choose a page
+	Checked       bool                   `protobuf:"varint,6,opt,name=checked,proto3" json:"checked,omitempty"`                // a check of old addresses has ended here
+	FirstAt       int64                  `protobuf:"varint,7,opt,name=first_at,json=firstAt,proto3" json:"first_at,omitempty"` // Unix seconds; set by the state
+	LastAt        int64                  `protobuf:"varint,8,opt,name=last_at,json=lastAt,proto3" json:"last_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MissingPath) Reset() {
+	*x = MissingPath{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MissingPath) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MissingPath) ProtoMessage() {}
+
+func (x *MissingPath) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MissingPath.ProtoReflect.Descriptor instead.
+func (*MissingPath) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *MissingPath) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *MissingPath) GetPeople() uint64 {
+	if x != nil {
+		return x.People
+	}
+	return 0
+}
+
+func (x *MissingPath) GetBots() uint64 {
+	if x != nil {
+		return x.Bots
+	}
+	return 0
+}
+
+func (x *MissingPath) GetReferrers() []*Referrer {
+	if x != nil {
+		return x.Referrers
+	}
+	return nil
+}
+
+func (x *MissingPath) GetQueried() bool {
+	if x != nil {
+		return x.Queried
+	}
+	return false
+}
+
+func (x *MissingPath) GetChecked() bool {
+	if x != nil {
+		return x.Checked
+	}
+	return false
+}
+
+func (x *MissingPath) GetFirstAt() int64 {
+	if x != nil {
+		return x.FirstAt
+	}
+	return 0
+}
+
+func (x *MissingPath) GetLastAt() int64 {
+	if x != nil {
+		return x.LastAt
+	}
+	return 0
+}
+
+// Referrer is a host, or a path of the same site, that visitors came from.
+type Referrer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Visits        uint64                 `protobuf:"varint,2,opt,name=visits,proto3" json:"visits,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Referrer) Reset() {
+	*x = Referrer{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Referrer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Referrer) ProtoMessage() {}
+
+func (x *Referrer) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Referrer.ProtoReflect.Descriptor instead.
+func (*Referrer) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Referrer) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Referrer) GetVisits() uint64 {
+	if x != nil {
+		return x.Visits
+	}
+	return 0
+}
+
 // Sale is an order or another conversion, in the form that is also stored.
 type Sale struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3581,7 +4003,7 @@ type Sale struct {
 
 func (x *Sale) Reset() {
 	*x = Sale{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3593,7 +4015,7 @@ func (x *Sale) String() string {
 func (*Sale) ProtoMessage() {}
 
 func (x *Sale) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3606,7 +4028,7 @@ func (x *Sale) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sale.ProtoReflect.Descriptor instead.
 func (*Sale) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{40}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Sale) GetId() []byte {
@@ -3768,7 +4190,7 @@ type ClickPosition struct {
 
 func (x *ClickPosition) Reset() {
 	*x = ClickPosition{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3780,7 +4202,7 @@ func (x *ClickPosition) String() string {
 func (*ClickPosition) ProtoMessage() {}
 
 func (x *ClickPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3793,7 +4215,7 @@ func (x *ClickPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickPosition.ProtoReflect.Descriptor instead.
 func (*ClickPosition) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{41}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ClickPosition) GetFrom() uint64 {
@@ -3833,7 +4255,7 @@ type ClickReceipt struct {
 
 func (x *ClickReceipt) Reset() {
 	*x = ClickReceipt{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3845,7 +4267,7 @@ func (x *ClickReceipt) String() string {
 func (*ClickReceipt) ProtoMessage() {}
 
 func (x *ClickReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3858,7 +4280,7 @@ func (x *ClickReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickReceipt.ProtoReflect.Descriptor instead.
 func (*ClickReceipt) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{42}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ClickReceipt) GetId() uint64 {
@@ -3921,7 +4343,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3933,7 +4355,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3946,7 +4368,7 @@ func (x *Nack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Nack.ProtoReflect.Descriptor instead.
 func (*Nack) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{43}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Nack) GetRevision() *Revision {
@@ -3991,7 +4413,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4003,7 +4425,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4016,7 +4438,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{44}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Domain) GetName() string {
@@ -4166,7 +4588,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4178,7 +4600,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4191,7 +4613,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Origin) GetUrl() string {
@@ -4240,7 +4662,7 @@ type Header struct {
 
 func (x *Header) Reset() {
 	*x = Header{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4252,7 +4674,7 @@ func (x *Header) String() string {
 func (*Header) ProtoMessage() {}
 
 func (x *Header) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4265,7 +4687,7 @@ func (x *Header) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Header.ProtoReflect.Descriptor instead.
 func (*Header) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Header) GetName() string {
@@ -4294,7 +4716,7 @@ type DomainFile struct {
 
 func (x *DomainFile) Reset() {
 	*x = DomainFile{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4306,7 +4728,7 @@ func (x *DomainFile) String() string {
 func (*DomainFile) ProtoMessage() {}
 
 func (x *DomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4319,7 +4741,7 @@ func (x *DomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainFile.ProtoReflect.Descriptor instead.
 func (*DomainFile) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *DomainFile) GetPath() string {
@@ -4356,7 +4778,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4368,7 +4790,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4381,7 +4803,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Blocklist) GetBan() bool {
@@ -4416,7 +4838,7 @@ type FilterBinding struct {
 
 func (x *FilterBinding) Reset() {
 	*x = FilterBinding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4428,7 +4850,7 @@ func (x *FilterBinding) String() string {
 func (*FilterBinding) ProtoMessage() {}
 
 func (x *FilterBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4441,7 +4863,7 @@ func (x *FilterBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterBinding.ProtoReflect.Descriptor instead.
 func (*FilterBinding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *FilterBinding) GetName() string {
@@ -4477,7 +4899,7 @@ type Platform struct {
 
 func (x *Platform) Reset() {
 	*x = Platform{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4489,7 +4911,7 @@ func (x *Platform) String() string {
 func (*Platform) ProtoMessage() {}
 
 func (x *Platform) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4502,7 +4924,7 @@ func (x *Platform) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Platform.ProtoReflect.Descriptor instead.
 func (*Platform) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Platform) GetNumber() uint32 {
@@ -4581,7 +5003,7 @@ type Alternative struct {
 
 func (x *Alternative) Reset() {
 	*x = Alternative{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4593,7 +5015,7 @@ func (x *Alternative) String() string {
 func (*Alternative) ProtoMessage() {}
 
 func (x *Alternative) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4606,7 +5028,7 @@ func (x *Alternative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Alternative.ProtoReflect.Descriptor instead.
 func (*Alternative) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Alternative) GetPrefix() string {
@@ -4641,7 +5063,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4653,7 +5075,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4666,7 +5088,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Chain) GetBindings() []*Binding {
@@ -4699,7 +5121,7 @@ type Binding struct {
 
 func (x *Binding) Reset() {
 	*x = Binding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4711,7 +5133,7 @@ func (x *Binding) String() string {
 func (*Binding) ProtoMessage() {}
 
 func (x *Binding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4724,7 +5146,7 @@ func (x *Binding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Binding.ProtoReflect.Descriptor instead.
 func (*Binding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Binding) GetFilter() string {
@@ -4783,7 +5205,7 @@ type BindingCanary struct {
 
 func (x *BindingCanary) Reset() {
 	*x = BindingCanary{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4795,7 +5217,7 @@ func (x *BindingCanary) String() string {
 func (*BindingCanary) ProtoMessage() {}
 
 func (x *BindingCanary) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4808,7 +5230,7 @@ func (x *BindingCanary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindingCanary.ProtoReflect.Descriptor instead.
 func (*BindingCanary) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *BindingCanary) GetVersion() uint32 {
@@ -4851,7 +5273,7 @@ type ManagedCertificate struct {
 
 func (x *ManagedCertificate) Reset() {
 	*x = ManagedCertificate{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4863,7 +5285,7 @@ func (x *ManagedCertificate) String() string {
 func (*ManagedCertificate) ProtoMessage() {}
 
 func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4876,7 +5298,7 @@ func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ManagedCertificate.ProtoReflect.Descriptor instead.
 func (*ManagedCertificate) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ManagedCertificate) GetChain() []byte {
@@ -4913,7 +5335,7 @@ type AcmeChallenge struct {
 
 func (x *AcmeChallenge) Reset() {
 	*x = AcmeChallenge{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4925,7 +5347,7 @@ func (x *AcmeChallenge) String() string {
 func (*AcmeChallenge) ProtoMessage() {}
 
 func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4938,7 +5360,7 @@ func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcmeChallenge.ProtoReflect.Descriptor instead.
 func (*AcmeChallenge) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *AcmeChallenge) GetToken() string {
@@ -5173,12 +5595,14 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	" \x01(\x04R\x05erred\x12\x18\n" +
 	"\atripped\x18\v \x01(\bR\atripped\x12\x10\n" +
 	"\x03led\x18\f \x03(\x04R\x03led\x12\x15\n" +
-	"\x05noted\x18\xc3\x06 \x03(\x04R\x05noted\"\xc4\x01\n" +
+	"\x05noted\x18\xc3\x06 \x03(\x04R\x05noted\"\x82\x02\n" +
 	"\x03Ask\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x127\n" +
 	"\aexplain\x18\x02 \x01(\v2\x1b.suodi.feed.v1.ExplainVisitH\x00R\aexplain\x125\n" +
 	"\x06sample\x18\x03 \x01(\v2\x1b.suodi.feed.v1.SampleVisitsH\x00R\x06sample\x126\n" +
-	"\x06clicks\x18\x04 \x01(\v2\x1c.suodi.feed.v1.WaitingClicksH\x00R\x06clicksB\x05\n" +
+	"\x06clicks\x18\x04 \x01(\v2\x1c.suodi.feed.v1.WaitingClicksH\x00R\x06clicks\x12<\n" +
+	"\taddresses\x18\xc6\n" +
+	" \x01(\v2\x1b.suodi.feed.v1.TryAddressesH\x00R\taddressesB\x05\n" +
 	"\x03ask\"D\n" +
 	"\rWaitingClicks\x12\x1a\n" +
 	"\bsubjects\x18\x01 \x03(\fR\bsubjects\x12\x17\n" +
@@ -5198,17 +5622,28 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	" \x01(\x03R\x04time\x12\x14\n" +
 	"\x05visit\x18\v \x01(\x04R\x05visit\x12\x1d\n" +
 	"\n" +
-	"next_visit\x18\f \x01(\x04R\tnextVisit\"4\n" +
+	"next_visit\x18\f \x01(\x04R\tnextVisit\"_\n" +
+	"\fTryAddresses\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x18\n" +
+	"\atargets\x18\x02 \x03(\tR\atargets\x12\x1d\n" +
+	"\n" +
+	"ask_origin\x18\x03 \x01(\bR\taskOrigin\"X\n" +
+	"\fTriedAddress\x12\x16\n" +
+	"\x06status\x18\x01 \x01(\rR\x06status\x12\x1a\n" +
+	"\blocation\x18\x02 \x01(\tR\blocation\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\"4\n" +
 	"\fSampleVisits\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x0e\n" +
-	"\x02of\x18\x02 \x03(\fR\x02of\"\xb2\x01\n" +
+	"\x02of\x18\x02 \x03(\fR\x02of\"\xe6\x01\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12 \n" +
 	"\vexplanation\x18\x03 \x01(\fR\vexplanation\x12\x16\n" +
 	"\x06visits\x18\x04 \x03(\fR\x06visits\x122\n" +
 	"\x06clicks\x18\x05 \x03(\v2\x1a.suodi.feed.v1.ClickWindowR\x06clicks\x12\x14\n" +
-	"\x05links\x18\x06 \x03(\fR\x05links\"[\n" +
+	"\x05links\x18\x06 \x03(\fR\x05links\x122\n" +
+	"\x05tried\x18\xc6\n" +
+	" \x03(\v2\x1b.suodi.feed.v1.TriedAddressR\x05tried\"[\n" +
 	"\vClickWindow\x12\x14\n" +
 	"\x05spool\x18\x01 \x01(\fR\x05spool\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x04R\x04from\x12\x0e\n" +
@@ -5250,7 +5685,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05lease\x18\x02 \x01(\x04R\x05lease\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\x04R\x04next\x12\x1d\n" +
 	"\n" +
-	"created_at\x18\x04 \x01(\x03R\tcreatedAt\"\xc5\x01\n" +
+	"created_at\x18\x04 \x01(\x03R\tcreatedAt\"\xdc\x01\n" +
 	"\n" +
 	"ClickBatch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
@@ -5260,7 +5695,28 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04last\x18\x05 \x01(\bR\x04last\x12\x10\n" +
 	"\x03gap\x18\x06 \x01(\bR\x03gap\x12\x12\n" +
 	"\x04sums\x18\a \x03(\fR\x04sums\x12\x15\n" +
-	"\x05sales\x18\xae\x03 \x03(\fR\x05sales\"\x80\x04\n" +
+	"\x05sales\x18\xae\x03 \x03(\fR\x05sales\x12\x15\n" +
+	"\x05paths\x18\xc6\n" +
+	" \x01(\fR\x05paths\"=\n" +
+	"\vPassedPaths\x12.\n" +
+	"\x05sites\x18\x01 \x03(\v2\x18.suodi.feed.v1.SitePathsR\x05sites\"\x87\x01\n" +
+	"\tSitePaths\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x124\n" +
+	"\amissing\x18\x02 \x03(\v2\x1a.suodi.feed.v1.MissingPathR\amissing\x12\x14\n" +
+	"\x05found\x18\x03 \x03(\tR\x05found\x12\x16\n" +
+	"\x06mended\x18\x04 \x03(\tR\x06mended\"\xec\x01\n" +
+	"\vMissingPath\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x16\n" +
+	"\x06people\x18\x02 \x01(\x04R\x06people\x12\x12\n" +
+	"\x04bots\x18\x03 \x01(\x04R\x04bots\x125\n" +
+	"\treferrers\x18\x04 \x03(\v2\x17.suodi.feed.v1.ReferrerR\treferrers\x12\x18\n" +
+	"\aqueried\x18\x05 \x01(\bR\aqueried\x12\x18\n" +
+	"\achecked\x18\x06 \x01(\bR\achecked\x12\x19\n" +
+	"\bfirst_at\x18\a \x01(\x03R\afirstAt\x12\x17\n" +
+	"\alast_at\x18\b \x01(\x03R\x06lastAt\"6\n" +
+	"\bReferrer\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
+	"\x06visits\x18\x02 \x01(\x04R\x06visits\"\x80\x04\n" +
 	"\x04Sale\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x11\n" +
@@ -5404,7 +5860,7 @@ func file_protocol_feed_feedpb_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_protocol_feed_feedpb_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
 var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(Standing)(0),              // 0: suodi.feed.v1.Standing
 	(Goodbye_Reason)(0),        // 1: suodi.feed.v1.Goodbye.Reason
@@ -5438,48 +5894,54 @@ var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(*Ask)(nil),                // 29: suodi.feed.v1.Ask
 	(*WaitingClicks)(nil),      // 30: suodi.feed.v1.WaitingClicks
 	(*ExplainVisit)(nil),       // 31: suodi.feed.v1.ExplainVisit
-	(*SampleVisits)(nil),       // 32: suodi.feed.v1.SampleVisits
-	(*Answer)(nil),             // 33: suodi.feed.v1.Answer
-	(*ClickWindow)(nil),        // 34: suodi.feed.v1.ClickWindow
-	(*LeaseRequest)(nil),       // 35: suodi.feed.v1.LeaseRequest
-	(*LeaseClaim)(nil),         // 36: suodi.feed.v1.LeaseClaim
-	(*LeaseGrant)(nil),         // 37: suodi.feed.v1.LeaseGrant
-	(*Lease)(nil),              // 38: suodi.feed.v1.Lease
-	(*LeaseReport)(nil),        // 39: suodi.feed.v1.LeaseReport
-	(*LeaseRest)(nil),          // 40: suodi.feed.v1.LeaseRest
-	(*ClickBatch)(nil),         // 41: suodi.feed.v1.ClickBatch
-	(*Sale)(nil),               // 42: suodi.feed.v1.Sale
-	(*ClickPosition)(nil),      // 43: suodi.feed.v1.ClickPosition
-	(*ClickReceipt)(nil),       // 44: suodi.feed.v1.ClickReceipt
-	(*Nack)(nil),               // 45: suodi.feed.v1.Nack
-	(*Domain)(nil),             // 46: suodi.feed.v1.Domain
-	(*Origin)(nil),             // 47: suodi.feed.v1.Origin
-	(*Header)(nil),             // 48: suodi.feed.v1.Header
-	(*DomainFile)(nil),         // 49: suodi.feed.v1.DomainFile
-	(*Blocklist)(nil),          // 50: suodi.feed.v1.Blocklist
-	(*FilterBinding)(nil),      // 51: suodi.feed.v1.FilterBinding
-	(*Platform)(nil),           // 52: suodi.feed.v1.Platform
-	(*Alternative)(nil),        // 53: suodi.feed.v1.Alternative
-	(*Chain)(nil),              // 54: suodi.feed.v1.Chain
-	(*Binding)(nil),            // 55: suodi.feed.v1.Binding
-	(*BindingCanary)(nil),      // 56: suodi.feed.v1.BindingCanary
-	(*ManagedCertificate)(nil), // 57: suodi.feed.v1.ManagedCertificate
-	(*AcmeChallenge)(nil),      // 58: suodi.feed.v1.AcmeChallenge
+	(*TryAddresses)(nil),       // 32: suodi.feed.v1.TryAddresses
+	(*TriedAddress)(nil),       // 33: suodi.feed.v1.TriedAddress
+	(*SampleVisits)(nil),       // 34: suodi.feed.v1.SampleVisits
+	(*Answer)(nil),             // 35: suodi.feed.v1.Answer
+	(*ClickWindow)(nil),        // 36: suodi.feed.v1.ClickWindow
+	(*LeaseRequest)(nil),       // 37: suodi.feed.v1.LeaseRequest
+	(*LeaseClaim)(nil),         // 38: suodi.feed.v1.LeaseClaim
+	(*LeaseGrant)(nil),         // 39: suodi.feed.v1.LeaseGrant
+	(*Lease)(nil),              // 40: suodi.feed.v1.Lease
+	(*LeaseReport)(nil),        // 41: suodi.feed.v1.LeaseReport
+	(*LeaseRest)(nil),          // 42: suodi.feed.v1.LeaseRest
+	(*ClickBatch)(nil),         // 43: suodi.feed.v1.ClickBatch
+	(*PassedPaths)(nil),        // 44: suodi.feed.v1.PassedPaths
+	(*SitePaths)(nil),          // 45: suodi.feed.v1.SitePaths
+	(*MissingPath)(nil),        // 46: suodi.feed.v1.MissingPath
+	(*Referrer)(nil),           // 47: suodi.feed.v1.Referrer
+	(*Sale)(nil),               // 48: suodi.feed.v1.Sale
+	(*ClickPosition)(nil),      // 49: suodi.feed.v1.ClickPosition
+	(*ClickReceipt)(nil),       // 50: suodi.feed.v1.ClickReceipt
+	(*Nack)(nil),               // 51: suodi.feed.v1.Nack
+	(*Domain)(nil),             // 52: suodi.feed.v1.Domain
+	(*Origin)(nil),             // 53: suodi.feed.v1.Origin
+	(*Header)(nil),             // 54: suodi.feed.v1.Header
+	(*DomainFile)(nil),         // 55: suodi.feed.v1.DomainFile
+	(*Blocklist)(nil),          // 56: suodi.feed.v1.Blocklist
+	(*FilterBinding)(nil),      // 57: suodi.feed.v1.FilterBinding
+	(*Platform)(nil),           // 58: suodi.feed.v1.Platform
+	(*Alternative)(nil),        // 59: suodi.feed.v1.Alternative
+	(*Chain)(nil),              // 60: suodi.feed.v1.Chain
+	(*Binding)(nil),            // 61: suodi.feed.v1.Binding
+	(*BindingCanary)(nil),      // 62: suodi.feed.v1.BindingCanary
+	(*ManagedCertificate)(nil), // 63: suodi.feed.v1.ManagedCertificate
+	(*AcmeChallenge)(nil),      // 64: suodi.feed.v1.AcmeChallenge
 }
 var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	0,  // 0: suodi.feed.v1.LookResponse.standing:type_name -> suodi.feed.v1.Standing
 	16, // 1: suodi.feed.v1.LookResponse.head:type_name -> suodi.feed.v1.Revision
 	17, // 2: suodi.feed.v1.EdgeMessage.hello:type_name -> suodi.feed.v1.Hello
 	25, // 3: suodi.feed.v1.EdgeMessage.ack:type_name -> suodi.feed.v1.Ack
-	45, // 4: suodi.feed.v1.EdgeMessage.nack:type_name -> suodi.feed.v1.Nack
+	51, // 4: suodi.feed.v1.EdgeMessage.nack:type_name -> suodi.feed.v1.Nack
 	27, // 5: suodi.feed.v1.EdgeMessage.report:type_name -> suodi.feed.v1.Report
-	33, // 6: suodi.feed.v1.EdgeMessage.answer:type_name -> suodi.feed.v1.Answer
+	35, // 6: suodi.feed.v1.EdgeMessage.answer:type_name -> suodi.feed.v1.Answer
 	11, // 7: suodi.feed.v1.EdgeMessage.fetch:type_name -> suodi.feed.v1.Fetch
 	12, // 8: suodi.feed.v1.EdgeMessage.compare:type_name -> suodi.feed.v1.Compare
 	14, // 9: suodi.feed.v1.EdgeMessage.downstream:type_name -> suodi.feed.v1.Downstream
-	35, // 10: suodi.feed.v1.EdgeMessage.lease_request:type_name -> suodi.feed.v1.LeaseRequest
-	39, // 11: suodi.feed.v1.EdgeMessage.lease_report:type_name -> suodi.feed.v1.LeaseReport
-	41, // 12: suodi.feed.v1.EdgeMessage.clicks:type_name -> suodi.feed.v1.ClickBatch
+	37, // 10: suodi.feed.v1.EdgeMessage.lease_request:type_name -> suodi.feed.v1.LeaseRequest
+	41, // 11: suodi.feed.v1.EdgeMessage.lease_report:type_name -> suodi.feed.v1.LeaseReport
+	43, // 12: suodi.feed.v1.EdgeMessage.clicks:type_name -> suodi.feed.v1.ClickBatch
 	19, // 13: suodi.feed.v1.ControlMessage.welcome:type_name -> suodi.feed.v1.Welcome
 	21, // 14: suodi.feed.v1.ControlMessage.bucket:type_name -> suodi.feed.v1.Bucket
 	22, // 15: suodi.feed.v1.ControlMessage.snapshot_end:type_name -> suodi.feed.v1.SnapshotEnd
@@ -5492,8 +5954,8 @@ var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	8,  // 22: suodi.feed.v1.ControlMessage.certificate:type_name -> suodi.feed.v1.Certificate
 	10, // 23: suodi.feed.v1.ControlMessage.goodbye:type_name -> suodi.feed.v1.Goodbye
 	13, // 24: suodi.feed.v1.ControlMessage.digest:type_name -> suodi.feed.v1.Digest
-	37, // 25: suodi.feed.v1.ControlMessage.lease_grant:type_name -> suodi.feed.v1.LeaseGrant
-	44, // 26: suodi.feed.v1.ControlMessage.click_receipt:type_name -> suodi.feed.v1.ClickReceipt
+	39, // 25: suodi.feed.v1.ControlMessage.lease_grant:type_name -> suodi.feed.v1.LeaseGrant
+	50, // 26: suodi.feed.v1.ControlMessage.click_receipt:type_name -> suodi.feed.v1.ClickReceipt
 	6,  // 27: suodi.feed.v1.ControlMessage.sealing_key:type_name -> suodi.feed.v1.SealingKey
 	3,  // 28: suodi.feed.v1.ControlMessage.look:type_name -> suodi.feed.v1.LookResponse
 	16, // 29: suodi.feed.v1.Frame.previous:type_name -> suodi.feed.v1.Revision
@@ -5523,28 +5985,33 @@ var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	16, // 53: suodi.feed.v1.Ack.preparing:type_name -> suodi.feed.v1.Revision
 	28, // 54: suodi.feed.v1.Report.filters:type_name -> suodi.feed.v1.FilterTally
 	31, // 55: suodi.feed.v1.Ask.explain:type_name -> suodi.feed.v1.ExplainVisit
-	32, // 56: suodi.feed.v1.Ask.sample:type_name -> suodi.feed.v1.SampleVisits
+	34, // 56: suodi.feed.v1.Ask.sample:type_name -> suodi.feed.v1.SampleVisits
 	30, // 57: suodi.feed.v1.Ask.clicks:type_name -> suodi.feed.v1.WaitingClicks
-	34, // 58: suodi.feed.v1.Answer.clicks:type_name -> suodi.feed.v1.ClickWindow
-	36, // 59: suodi.feed.v1.LeaseRequest.claims:type_name -> suodi.feed.v1.LeaseClaim
-	38, // 60: suodi.feed.v1.LeaseGrant.leases:type_name -> suodi.feed.v1.Lease
-	40, // 61: suodi.feed.v1.LeaseReport.rests:type_name -> suodi.feed.v1.LeaseRest
-	43, // 62: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
-	43, // 63: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
-	16, // 64: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
-	51, // 65: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	49, // 66: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
-	47, // 67: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
-	48, // 68: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
-	53, // 69: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
-	55, // 70: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
-	55, // 71: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
-	56, // 72: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
-	73, // [73:73] is the sub-list for method output_type
-	73, // [73:73] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	32, // 58: suodi.feed.v1.Ask.addresses:type_name -> suodi.feed.v1.TryAddresses
+	36, // 59: suodi.feed.v1.Answer.clicks:type_name -> suodi.feed.v1.ClickWindow
+	33, // 60: suodi.feed.v1.Answer.tried:type_name -> suodi.feed.v1.TriedAddress
+	38, // 61: suodi.feed.v1.LeaseRequest.claims:type_name -> suodi.feed.v1.LeaseClaim
+	40, // 62: suodi.feed.v1.LeaseGrant.leases:type_name -> suodi.feed.v1.Lease
+	42, // 63: suodi.feed.v1.LeaseReport.rests:type_name -> suodi.feed.v1.LeaseRest
+	49, // 64: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
+	45, // 65: suodi.feed.v1.PassedPaths.sites:type_name -> suodi.feed.v1.SitePaths
+	46, // 66: suodi.feed.v1.SitePaths.missing:type_name -> suodi.feed.v1.MissingPath
+	47, // 67: suodi.feed.v1.MissingPath.referrers:type_name -> suodi.feed.v1.Referrer
+	49, // 68: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
+	16, // 69: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
+	57, // 70: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	55, // 71: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
+	53, // 72: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	54, // 73: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	59, // 74: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
+	61, // 75: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
+	61, // 76: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
+	62, // 77: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
+	78, // [78:78] is the sub-list for method output_type
+	78, // [78:78] is the sub-list for method input_type
+	78, // [78:78] is the sub-list for extension type_name
+	78, // [78:78] is the sub-list for extension extendee
+	0,  // [0:78] is the sub-list for field type_name
 }
 
 func init() { file_protocol_feed_feedpb_feed_proto_init() }
@@ -5588,6 +6055,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 		(*Ask_Explain)(nil),
 		(*Ask_Sample)(nil),
 		(*Ask_Clicks)(nil),
+		(*Ask_Addresses)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -5595,7 +6063,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_protocol_feed_feedpb_feed_proto_rawDesc), len(file_protocol_feed_feedpb_feed_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   57,
+			NumMessages:   63,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

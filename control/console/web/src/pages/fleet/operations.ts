@@ -69,6 +69,8 @@ const things: Record<string, string> = {
 	'kit-use': '模板内容',
 	domain: '域名',
 	'domain-file': '域名文件',
+	sitemap: '站点地图',
+	'site-paths': '网站路径的记录',
 	edit: '批量修改',
 	filter: '规则',
 	'group-members': '群成员',

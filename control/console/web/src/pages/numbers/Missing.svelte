@@ -2,11 +2,14 @@
 	import { errorMessage } from '../../api/problem';
 	import { linkPath } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
+	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls, listed, number } from '../../text/format';
 	import { follow, top, type Top } from '../../subjects/clicks/stats';
 	import { numbersWords as w } from '../../subjects/clicks/words';
+	import MissingPages from './MissingPages.svelte';
+	import { siteWords } from './siteWords';
 
 	/** What visitors asked for although there is no such link, to make links of it. */
 	const many = 30;
@@ -14,6 +17,9 @@
 	let from: Top | undefined = $state.raw();
 	let error: string | undefined = $state();
 	const of = (by: 'slug' | 'referrer', limit: number) => top({ missing: true }, { days: 28 }, by, limit);
+
+	catalog.load();
+	const sites = $derived(session.may('list-missing-paths') ? catalog.domains.filter((domain) => domain.origin) : []);
 
 	$effect(() =>
 		follow(() => {
@@ -28,6 +34,8 @@
 </script>
 
 <h1>{w().missing}</h1>
+{#each sites as { name } (name)}<MissingPages domain={name} />{/each}
+{#if sites.length}<h2>{siteWords().shortLinks}</h2>{/if}
 <p class="soft">{w().missingHelp}</p>
 {#if error}<Note kind="bad">{error}</Note>{/if}
 {#if asked}
