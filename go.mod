@@ -56,6 +56,8 @@ require (
 	golang.org/x/oauth2 v0.38.0
 )
 
+require github.com/pelletier/go-toml/v2 v2.4.3
+
 require (
 	filippo.io/hpke v0.4.0 // indirect
 	github.com/dustin/go-humanize v1.0.1 // indirect

@@ -1,10 +1,12 @@
 package e2e_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"os/exec"
@@ -26,6 +28,8 @@ type oldSite struct {
 	apply string // the file's name, and for Apache how it is applied
 	rules []oldRule
 	head  []string // lines before the rules
+	// origin is what its domain gets; "": none.
+	origin string
 }
 
 type oldRule struct {
@@ -40,74 +44,115 @@ const movedSite = "https://www.example.org"
 // these servers and from an edge. Answers may only differ for rules that the import's report names.
 func TestClusterMovedRules(t *testing.T) {
 	t.Parallel()
-	seed := uint64(1)
-	if text := os.Getenv("SUODI_SEED"); text != "" {
-		n, err := strconv.ParseUint(text, 10, 64)
-		must(t, err)
-		seed = n
-	}
-	random := ruleMaker{rand.New(rand.NewPCG(seed, 0))}
-	var sites []oldSite
+	compareMoved(t, "")
+}
+
+// TestClusterMovedSites does the same for domains with an origin, where the edge must also leave alone what the old
+// server did not redirect.
+func TestClusterMovedSites(t *testing.T) {
+	t.Parallel()
+	origin := httptest.NewServer(http.NotFoundHandler())
+	defer origin.Close()
+	compareMoved(t, origin.URL)
+}
+
+func movingSeed(t *testing.T) uint64 {
+	t.Helper()
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("SUODI_SEED"), "1"), 10, 64)
+	must(t, err)
+	return seed
+}
+
+// makeSites returns sites of each kind, whose domains are to get an origin unless that is empty.
+func (r ruleMaker) makeSites(origin string) (sites []oldSite) {
 	for _, kind := range []struct {
 		file  string
 		sites int
 		rule  func(to, path string) string
 	}{
-		{"alias.htaccess", 4, random.redirect},
-		{"rewrite.htaccess", 8, random.rewrite},
-		{"apache.map", 2, random.textMap},
-		{"nginx.map", 4, random.nginxMap},
-		{"nginx.conf", 6, random.nginxServer},
+		{"alias.htaccess", 4, r.redirect},
+		{"rewrite.htaccess", 8, r.rewrite},
+		{"apache.map", 2, r.textMap},
+		{"nginx.map", 4, r.nginxMap},
+		{"nginx.conf", 6, r.nginxServer},
 	} {
 		for n := range kind.sites {
-			site := oldSite{host: fmt.Sprintf("s%d.%s.example", n, strings.ReplaceAll(kind.file, ".", "-")), apply: kind.file}
+			host := fmt.Sprintf("s%d.%s.example", n, strings.ReplaceAll(kind.file, ".", "-"))
+			site := oldSite{host: host, apply: kind.file, origin: origin}
 			for n := range 16 {
-				path := random.path(site.rules)
-				if strings.HasPrefix(kind.file, "nginx") && slices.ContainsFunc(site.rules, func(r oldRule) bool { return r.path == path }) {
+				path := r.path(site.rules)
+				isTaken := slices.ContainsFunc(site.rules, func(r oldRule) bool { return r.path == path })
+				if isTaken && strings.HasPrefix(kind.file, "nginx") {
 					path += fmt.Sprint("/", n) // nginx refuses duplicates
 				}
-				site.rules = append(site.rules, oldRule{kind.rule(random.destination(n), path), path})
+				site.rules = append(site.rules, oldRule{kind.rule(r.destination(n), path), path})
 			}
 			if kind.file == "rewrite.htaccess" {
-				site.head = []string{"RewriteEngine On", "RewriteBase " + random.of("/", "/sub/")}
+				site.head = []string{"RewriteEngine On", "RewriteBase " + r.of("/", "/sub/")}
 			}
 			sites = append(sites, site)
 		}
 	}
-	c := newClusterOf(t, plainProgram)
+	return sites
+}
+
+// movedTally counts rules and answers.
+type movedTally struct{ rules, refused, asked, named int }
+
+func compareMoved(t *testing.T, origin string) {
+	t.Helper()
+	seed := movingSeed(t)
+	sites := ruleMaker{rand.New(rand.NewPCG(seed, 0))}.makeSites(origin)
+	c := newClusterOf(t, plainProgram, "--private-origins", "127.0.0.0/8")
 	apache, nginx := startApache(t, sites), startNginx(t, sites)
-	rules, asked, named := 0, 0, 0
+	var tally movedTally
 	for _, site := range sites {
 		old := apache
 		if strings.HasPrefix(site.apply, "nginx") {
 			old = nginx
 		}
-		reported := c.moveIn(site)
-		before, now := connect(t, old), connect(t, "http://"+c.edge)
-		rules += len(site.rules)
-		for n, rule := range site.rules {
-			for _, path := range pathsOf(rule.path) {
-				there := answerOf(t, before, site.host, path)
-				by := ruleOf(there)
-				if by < 0 { // the old server does not redirect
-					continue
-				}
-				here := answerOf(t, now, site.host, path)
-				if asked++; here == there {
-					continue
-				}
-				if (difference{site, reported, path, there, here, by, ruleOf(here)}).isNamed() {
-					named++
-					continue
-				}
-				t.Errorf("%s, asked for %s of rule %d, answers\n  %s by\n  %s\nbut the edge\n  %s\nReported: %s", site.apply, path, n, there, site.rules[by].text, here, reported[by])
+		tally.compare(t, site, c.moveIn(site), connect(t, old), connect(t, "http://"+c.edge))
+	}
+	summary := fmt.Sprintf("seed %d: %d rules, of which %d are refused; %d answers, of which %d differ as the report says",
+		seed, tally.rules, tally.refused, tally.asked, tally.named)
+	if tally.rules <= 300 || 20*tally.refused > tally.rules || tally.named > tally.asked/2 {
+		t.Error(summary)
+	}
+	t.Log(summary)
+}
+
+func (tally *movedTally) compare(t *testing.T, site oldSite, reported remarks, before, now *bench.Visitor) {
+	t.Helper()
+	for n, rule := range site.rules {
+		tally.rules++
+		if strings.Contains(reported[n], notImported) && !strings.Contains(reported[n], "never applied") {
+			tally.refused++
+			t.Logf("%s\n  %s", rule.text, reported[n])
+		}
+		for _, path := range pathsOf(rule.path) {
+			there, here := answerOf(t, before, site.host, path), answerOf(t, now, site.host, path)
+			by, instead := ruleOf(there), ruleOf(here)
+			if by < 0 && (site.origin == "" || instead < 0) { // Short links also answer what resembles them.
+				continue
+			}
+			tally.asked++
+			switch {
+			case here == there:
+			case difference{site, reported, path, there, here, by, instead}.isNamed():
+				tally.named++
+			default:
+				t.Errorf("%s, asked for %s, answers\n  %s by\n  %s\nbut the edge\n  %s by\n  %s\nReported: %s%s", site.apply, path,
+					there, site.textOf(by), here, site.textOf(instead), reported[by], reported[instead])
 			}
 		}
 	}
-	if rules <= 300 || named > asked/2 {
-		t.Errorf("%d rules, %d answers, of which %d differ as the report says", rules, asked, named)
+}
+
+func (s oldSite) textOf(rule int) string {
+	if rule < 0 {
+		return "no rule"
 	}
-	t.Logf("seed %d: %d rules, %d answers, of which %d differ as the report says", seed, rules, asked, named)
+	return s.rules[rule].text
 }
 
 // remarks has what an import says of each rule; under wholeFile, of all of them.
@@ -118,12 +163,15 @@ const wholeFile = -2 // -1 is not a rule
 // moveIn imports a site's rules as its owner would.
 func (c *cluster) moveIn(site oldSite) remarks {
 	c.t.Helper()
-	c.want(http.StatusOK, c.call(http.MethodPut, "/v1/domains/"+site.host, fields{}, nil))
+	c.want(http.StatusOK, c.call(http.MethodPut, "/v1/domains/"+site.host, fields{"origin": site.origin}, nil))
 	name := site.apply
 	if strings.HasSuffix(name, ".htaccess") {
 		name = ".htaccess"
 	}
 	query := url.Values{"domain": {site.host}, "site": {movedSite}, "name": {name}}
+	if site.origin != "" {
+		query.Del("site")
+	}
 	if site.apply == "apache.map" || site.apply == "nginx.map" {
 		query.Set("format", strings.ReplaceAll(site.apply, ".", "-"))
 	}
@@ -146,14 +194,14 @@ func (c *cluster) moveIn(site oldSite) remarks {
 	for _, problem := range job.Problems {
 		text := problem.Text
 		if problem.Failed {
-			text = notImported
+			text = notImported + ": " + text
 		}
 		reported[ruleAt[problem.Row]] += text + "\n"
 	}
 	for _, text := range reported {
 		if strings.Contains(text, "--fold-case") {
 			reported[wholeFile] += "\n" + folded
-			c.want(http.StatusOK, c.call(http.MethodPut, "/v1/domains/"+site.host, fields{"fold_case": true}, nil))
+			c.want(http.StatusOK, c.call(http.MethodPatch, "/v1/domains/"+site.host, fields{"fold_case": true}, nil))
 			break
 		}
 	}
@@ -189,7 +237,7 @@ func (d difference) isNamed() bool {
 		text  string
 		about func() bool
 	}{
-		{d.by, "links encode slashes there", func() bool {
+		{d.by, "there, which servers decode", func() bool {
 			return d.sameBut(func(to string) string { return strings.ReplaceAll(to, "%2F", "/") })
 		}},
 		{d.by, notImported, func() bool { return d.instead != d.by }},
@@ -200,6 +248,8 @@ func (d difference) isNamed() bool {
 			return d.sameBut(func(to string) string { return twoSlashes.ReplaceAllString(to, "$1/") })
 		}},
 		{wholeFile, "links match both", func() bool { return strings.HasSuffix(asked, "/") && asked == path(d.instead)+"/" }},
+		{wholeFile, "links ignore a slash", func() bool { return asked == path(d.instead)+"/" }},
+		{wholeFile, "without its slash", func() bool { return d.by < 0 && strings.EqualFold(asked, path(d.instead)) }},
 		{wholeFile, "the longest wins", func() bool { return d.instead != d.by && strings.HasPrefix(path(d.instead), path(d.by)) }},
 		{d.by, "Apache adds the rest of the path", func() bool { return strings.HasPrefix(d.there, d.here) }},
 		{d.by, "escapes more characters in the rest of the path", func() bool {
@@ -217,6 +267,7 @@ func (d difference) isNamed() bool {
 		{d.by, "gets a second slash", func() bool {
 			return d.sameBut(func(to string) string { return twoSlashes.ReplaceAllString(to, "$1/") })
 		}},
+		{d.instead, "which the old server tried first", func() bool { return d.instead != d.by }},
 		{d.by, "with just a trailing slash", func() bool { return strings.HasSuffix(asked, "/") }},
 		{d.instead, "with just a trailing slash", func() bool { return strings.HasSuffix(asked, "/") }},
 	} {
@@ -284,6 +335,9 @@ func answerOf(t *testing.T, v *bench.Visitor, host, path string) string {
 		answer.Status = http.StatusFound
 	}
 	to := strings.Replace(answer.Location, "http://"+host, movedSite, 1)
+	if strings.HasPrefix(to, "/") {
+		to = movedSite + to
+	}
 	to = bareHost.ReplaceAllString(to, "$1/$2")
 	to = hexDigits.ReplaceAllStringFunc(to, strings.ToUpper)
 	return fmt.Sprint(answer.Status, " ", strings.ReplaceAll(to, " ", "%20"))

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"context"
+
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/campaigns"
@@ -16,6 +18,7 @@ import (
 	"suodi/control/feature/sites"
 	"suodi/control/feature/stats"
 	"suodi/control/feature/transfer"
+	"suodi/control/feature/transfer/bulk"
 	"suodi/control/feature/webhooks"
 )
 
@@ -47,6 +50,7 @@ func newFeatures(core *endpoint.Core, config Config, permitted func(auth.Grant) 
 	f.filters = filters.New(core, filters.Config{Runner: config.Runner, Patience: config.ForecastPatience})
 	f.domains = domains.New(core, f.filters.Guard)
 	f.sites = sites.New(core, f.links)
+	f.transfer.UseRules(func(ctx context.Context, task *bulk.Import) { f.domains.TakeRules(ctx, f.filters, task) })
 	f.groups = groups.New(core, f.links)
 	f.links.UseGroups(f.groups)
 	f.campaigns = campaigns.New(core, f.stats)

@@ -2060,7 +2060,7 @@ type ImportLinksRequest struct {
 	// Windows-1252; default: detected.
 	Encoding string `query:"encoding"`
 	// Site for destinations without a scheme and a host, such as https://www.example.com;
-	// if left out, such destinations are rejected.
+	// if left out, they stay on a domain that has an origin, and are rejected elsewhere.
 	Site string `query:"site"`
 	// What to do if a row's link already exists and differs: fail the row, skip it, or
 	// update the link. Fields without a column in the file are not updated. One of fail,
@@ -2090,13 +2090,15 @@ type ImportLinksRequest struct {
 // one of these formats: ndjson, csv, shlink-csv, shlink-json, yourls-csv, yourls-sql,
 // yourls-plugin, kutt-json, bitly-json, bitly-csv, dub-json, dub-csv, shortio-json,
 // rebrandly-json, cloudflare-csv, nginx-map, nginx, apache-map, netlify, htaccess,
-// caddyfile, vercel-json, redirection-csv, urls. It can be any size, because rows are
-// imported while it is uploaded. The response is sent when all rows have been imported;
-// meanwhile GET /v1/imports/{id}/events shows the progress, and DELETE cancels it. If
-// some rows fail, the others are still imported. To resume an import that stopped,
-// repeat the request: rows already imported are skipped, and each is counted once.
-// Importing a file again changes nothing with on_conflict=skip or update, or if the
-// rows match their links.
+// caddyfile, vercel-json, redirection-csv, urls, netlify-toml, firebase-json. It can be
+// any size, because rows are imported while it is uploaded. The response is sent when
+// all rows have been imported; meanwhile GET /v1/imports/{id}/events shows the
+// progress, and DELETE cancels it. If some rows fail, the others are still imported. To
+// resume an import that stopped, repeat the request: rows already imported are skipped,
+// and each is counted once. Of a server's redirects, those that links cannot represent
+// become a rule set for their domain, if the token may push filters. Importing a file
+// again changes nothing with on_conflict=skip or update, or if the rows match their
+// links.
 func (c *Client) ImportLinks(ctx context.Context, r ImportLinksRequest) (*ImportJob, *Response, error) {
 	return fetch[ImportJob](ctx, c, Call{Method: http.MethodPost, Path: "/v1/imports", Query: query(r), Body: r.Body, Once: true, NoKey: true, Endless: true})
 }

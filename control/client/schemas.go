@@ -2049,6 +2049,9 @@ type ImportJob struct {
 	Reason string `json:"reason,omitempty"`
 	// All rows up to this one have been imported.
 	Rows int `json:"rows"`
+	// The filters for a server's redirects that links cannot represent; only in the
+	// response to the import itself.
+	RuleSets []RuleSet `json:"rule_sets,omitempty"`
 	// In a dry run, the links that the first rows would become.
 	Samples []SampleRow `json:"samples,omitempty"`
 	// Size of the file in bytes, if known.
@@ -4441,6 +4444,19 @@ type RuleMatch struct {
 	Total int `json:"total,omitempty"`
 	// Recent visits whose outcome it decided.
 	Visits int `json:"visits"`
+}
+
+type RuleSet struct {
+	Domain string `json:"domain"`
+	// Name of the filter.
+	Filter string `json:"filter"`
+	// What the import did with the filter, or would do. One of created, updated, unchanged,
+	// skipped.
+	Outcome string `json:"outcome"`
+	// Number of rows that it has rules of.
+	Rows int `json:"rows"`
+	// How it would refuse or divert many people.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 type SampleRow struct {

@@ -54,7 +54,7 @@ func publishedKey(name string) []byte {
 func namedListVersion(op *statepb.Operation) uint32 {
 	for _, l := range []*statepb.Blocklist{op.GetPutBlocklist().GetList(), op.GetEditBlocklist().GetList()} {
 		if l.GetKind() == string(list.Parts) {
-			return answersVersion
+			return AnswersVersion
 		}
 		if isNamed(l.GetName()) || l.GetKind()+l.GetUrl()+l.GetProblem() != "" || l.GetMinutes() != 0 || l.GetChanges() != 0 {
 			return listVersion

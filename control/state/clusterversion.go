@@ -88,7 +88,7 @@ const (
 	MoveVersion        = 8 // the missing paths, pages and sitemaps of sites are kept
 	GuardVersion       = 8 // risky changes raise events, and may need a confirmation from everybody
 	haltedVersion      = 8 // the first rollback after a halted canary leaves the version in force
-	answersVersion     = 8 // filters have answers, see all paths and read full versions; lists may hold parts of texts
+	AnswersVersion     = 8 // filters have answers, see all paths and read full versions; lists may hold parts of texts
 
 	PathsVersion  = 8 // links have old addresses and lead to paths; loops among them are refused
 	twinVersion   = 8 // a new slug must differ from others in more than variation selectors

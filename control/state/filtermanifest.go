@@ -45,7 +45,7 @@ func (m *filterChange) rememberSecrets(version *statepb.FilterVersion) {
 func stagedVersion(op *statepb.Operation) uint32 {
 	var whole abi.Manifest
 	if json.Unmarshal(op.GetStageFilter().GetManifest(), &whole) == nil && len(whole.Novelties()) > 0 {
-		return answersVersion
+		return AnswersVersion
 	}
 	return 0
 }

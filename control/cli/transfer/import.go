@@ -52,8 +52,11 @@ func ImportCommand(c *command.Line) *cobra.Command {
 
 The format is detected: our own NDJSON or CSV, any table with a column for the destination, including .xlsx and .ods, a
 list of URLs, exports of Shlink, YOURLS, Kutt, Bitly, Dub, Short.io, Rebrandly and WordPress Redirection, Cloudflare
-bulk redirects, an nginx map or configuration, an Apache RewriteMap or .htaccess, Netlify _redirects, a Caddyfile,
-or vercel.json. If a path has several rules, the first applies, as on the old server. Dates without a time zone are read in
+bulk redirects, an nginx map or configuration, an Apache RewriteMap or .htaccess, Netlify's _redirects or
+netlify.toml, a Caddyfile, vercel.json or firebase.json. If a path has several rules, the first applies, as on the old
+server. Regular expressions and conditions become a rule set, if your token may push filters.
+
+Dates without a time zone are read in
 the domain's. Rows that cannot be read are reported with their numbers, and the rest are imported. Importing a file
 again changes nothing: rows that match their links count as unchanged. With --on-conflict update, links get the file's
 values, and keep their own in fields without a column.

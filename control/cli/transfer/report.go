@@ -120,6 +120,9 @@ func (m *importing) report(job *client.ImportJob) error {
 	); err != nil {
 		return err
 	}
+	if err := m.reportRuleSets(job); err != nil {
+		return err
+	}
 	for _, note := range job.Understood {
 		m.Say("%s", output.Printable(note))
 	}
@@ -199,4 +202,22 @@ func (m *importing) progressText(job *client.ImportJob, rate float64) string {
 		text += fmt.Sprintf(", %s failed", output.Grouped(job.Failed))
 	}
 	return text
+}
+
+// reportRuleSets prints what has become of the rows that links cannot represent.
+func (m *importing) reportRuleSets(job *client.ImportJob) error {
+	for _, set := range job.RuleSets {
+		outcome := set.Outcome
+		if m.request.DryRun && outcome != "unchanged" {
+			outcome = "would be " + outcome
+		}
+		text := fmt.Sprintf("%s for %s, with %s: %s", set.Filter, set.Domain, output.Count(set.Rows, "row"), outcome)
+		if err := m.Pairs([2]string{"rule set", text}); err != nil {
+			return err
+		}
+		for _, warning := range set.Warnings {
+			m.Say("warning: %s", output.Printable(warning))
+		}
+	}
+	return nil
 }

@@ -27,7 +27,7 @@ type importInput struct {
 	Columns    bool     `query:"columns" doc:"With dry_run: if it is not clear what the columns contain, return them with the status failed instead of an error."`
 	Delimiter  string   `query:"delimiter" maxLength:"3" doc:"Column separator: one character, or tab."`
 	Encoding   string   `query:"encoding" maxLength:"20" doc:"Encoding of a text file that is not UTF-8, such as GB18030, Big5, Shift_JIS or Windows-1252; default: detected."`
-	Site       string   `query:"site" maxLength:"300" doc:"Site for destinations without a scheme and a host, such as https://www.example.com; if left out, such destinations are rejected."`
+	Site       string   `query:"site" maxLength:"300" doc:"Site for destinations without a scheme and a host, such as https://www.example.com; if left out, they stay on a domain that has an origin, and are rejected elsewhere."`
 	OnConflict string   `query:"on_conflict" enum:"fail,skip,update" default:"fail" doc:"What to do if a row's link already exists and differs: fail the row, skip it, or update the link. Fields without a column in the file are not updated."`
 	Template   string   `query:"template" doc:"Name of a link template, which supplies the fields that are missing or empty in a row."`
 	Tag        []string `query:"tag,explode" maxItems:"20" doc:"Tag that new links get in addition to those in their rows."`
@@ -55,6 +55,7 @@ func (s *Service) registerImports(to *endpoint.Operations) {
 	create.Description = "The body is the file, in one of these formats: " + strings.Join(formatNames(), ", ") +
 		". It can be any size, because rows are imported while it is uploaded. The response is sent when all rows have been imported; meanwhile GET /v1/imports/{id}/events shows the progress, and DELETE cancels it. " +
 		"If some rows fail, the others are still imported. To resume an import that stopped, repeat the request: rows already imported are skipped, and each is counted once. " +
+		"Of a server's redirects, those that links cannot represent become a rule set for their domain, if the token may push filters. " +
 		"Importing a file again changes nothing with on_conflict=skip or update, or if the rows match their links."
 	create.RequestBody = &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{
 		"application/x-ndjson":     {Schema: &huma.Schema{Type: "string"}},
@@ -138,6 +139,7 @@ func (s *Service) runImport(ctx context.Context, in *importInput) (*bulk.Job, er
 		}
 		task.Parameters = append(task.Parameters, []string{in.Template})
 	}
+	s.takeRules(ctx, &task)
 	return s.bulk.Import(ctx, task)
 }
 

@@ -34,6 +34,7 @@ type importJob struct {
 	Ignored    []string          `json:"ignored,omitempty" doc:"Columns that do not match any field of a link."`
 	Columns    []exchange.Column `json:"columns,omitempty" doc:"In a dry run, the columns of a table."`
 	Understood []string          `json:"understood,omitempty" doc:"Assumptions made where the file was ambiguous: its encoding, the sheet, the time zone of dates without one."`
+	RuleSets   []bulk.RuleSet    `json:"rule_sets,omitempty" doc:"The filters for a server's redirects that links cannot represent; only in the response to the import itself."`
 	Problems   []rowNote         `json:"problems,omitempty" doc:"The first notes."`
 	Samples    []sampleRow       `json:"samples,omitempty" doc:"In a dry run, the links that the first rows would become."`
 	Elsewhere  []elsewhere       `json:"elsewhere,omitempty" doc:"In a dry run, domains of the file's links that are not registered here, such as another service's. To create these links on one of your domains, use domain=OLD=NEW."`
@@ -146,6 +147,7 @@ func showImport(job *bulk.Job) importJob {
 		Notes:      job.GetNotes(),
 		Ignored:    job.Ignored,
 		Understood: job.Understood,
+		RuleSets:   job.RuleSets,
 		Samples:    showSamples(job.Samples),
 		Elsewhere:  showElsewhere(job.Elsewhere),
 		StartedAt:  time.Unix(0, job.GetStartedAt()).UTC(),

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"context"
 	"errors"
 	"net/http"
 
@@ -21,7 +22,14 @@ type Service struct {
 	bulk      *bulk.Jobs
 	transport http.RoundTripper // see Config
 	agent     string            // see Config
+	takeRules RuleTaker
 }
+
+// RuleTaker gives an import what it needs to make rule sets, or leaves it as it is.
+type RuleTaker func(ctx context.Context, task *bulk.Import)
+
+// UseRules sets what takes the rule sets of imports. It must be called before any request.
+func (s *Service) UseRules(take RuleTaker) { s.takeRules = take }
 
 // Config configures a Service.
 type Config struct {

@@ -40,8 +40,19 @@ type Import struct {
 	Conflict   statepb.Conflict
 	Template   *state.Template // for fields that rows leave out; nil: none
 	Tags       []string        // for new links, besides those in their rows
-	DryRun     bool
-	Compare    *Comparison // for a dry run: compare the links with another service instead of showing the result; nil: do not
+	// PutRules puts a rule set in force that Options.Filters has admitted, or says what would become of it.
+	PutRules func(context.Context, exchange.RuleSet) (RuleSet, error)
+	DryRun   bool
+	Compare  *Comparison // for a dry run: compare the links with another service instead of showing the result; nil: do not
+}
+
+// RuleSet is what has become of the patterns that a file has for one domain.
+type RuleSet struct {
+	Filter   string   `json:"filter" doc:"Name of the filter."`
+	Domain   string   `json:"domain"`
+	Rows     int      `json:"rows" doc:"Number of rows that it has rules of."`
+	Outcome  string   `json:"outcome" enum:"created,updated,unchanged,skipped" doc:"What the import did with the filter, or would do."`
+	Warnings []string `json:"warnings,omitempty" doc:"How it would refuse or divert many people."`
 }
 
 // importRun is a running import.
@@ -93,6 +104,8 @@ func (j *Jobs) Import(ctx context.Context, in Import) (*Job, error) {
 	m := &importRun{run: job, file: &countedFile{File: in.File, hash: sha256.New(), job: job}, conflict: in.Conflict, template: in.Template, tags: in.Tags}
 	var err error
 	in.Options.Zone, in.Options.Size = in.Links.TimeZones(), in.Size
+	in.Options.Default = m.defaultDomain()
+	in.Options.IsSite = func(domain link.Domain) bool { return in.Links.Domains[domain].GetOrigin() != nil }
 	if m.reader, err = exchange.NewReader(m.file, in.Options); err != nil {
 		if unclear := (*exchange.ColumnsError)(nil); errors.As(err, &unclear) {
 			return nil, err
@@ -120,6 +133,9 @@ func (j *Jobs) Import(ctx context.Context, in Import) (*Job, error) {
 	if err == nil && in.Hash != "" && in.Hash != hex.EncodeToString(m.file.hash.Sum(nil)) {
 		err = errOtherFile
 	}
+	if err == nil {
+		err = m.putRules(ctx, in.PutRules)
+	}
 	if err == nil && in.DryRun { // with the hash, the import that follows can be resumed
 		m.mu.Lock()
 		m.job.File = m.file.hash.Sum(nil)
@@ -129,6 +145,21 @@ func (j *Jobs) Import(ctx context.Context, in Import) (*Job, error) {
 		return nil, err
 	}
 	return m.current(), nil
+}
+
+// putRules puts the file's rule sets in force. That comes last: before its links exist, patterns would take their
+// addresses, and browsers remember that.
+func (m *importRun) putRules(ctx context.Context, put func(context.Context, exchange.RuleSet) (RuleSet, error)) error {
+	for _, set := range m.reader.RuleSets() {
+		done, err := put(ctx, set)
+		if err != nil {
+			return &Error{Conflict, fmt.Sprintf("the links have been imported, but not the rule set %s: %v", set.Name, err)}
+		}
+		m.mu.Lock()
+		m.ruleSets = append(m.ruleSets, done)
+		m.mu.Unlock()
+	}
+	return nil
 }
 
 // request returns the SHA-256 that identifies an import: it is the same for all requests that may

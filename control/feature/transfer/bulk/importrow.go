@@ -1,6 +1,7 @@
 package bulk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,8 +41,11 @@ func (m *importRun) operation(ctx context.Context, c chunk) (op *statepb.ImportL
 	all, rows := (*spare)[:len(c.records)], make([]*row, 0, len(c.records))
 	clear(all)
 	for i := range all {
-		if all[i].record = c.records[i]; m.parse(&all[i]) {
+		all[i].record = c.records[i]
+		if m.parse(&all[i]) {
 			rows = append(rows, &all[i])
+		} else {
+			op.Notes = appendLosses(op.Notes, &all[i].Row)
 		}
 	}
 	if m.dry {
@@ -73,25 +77,42 @@ func (m *importRun) operation(ctx context.Context, c chunk) (op *statepb.ImportL
 			awaiting = append(awaiting, &statepb.ImportedLink{Link: &statepb.Link{Domain: string(row.Link.Domain), Slug: string(row.Link.Slug)}})
 		}
 	}
+	slices.SortStableFunc(op.Notes, func(a, b *statepb.RowNote) int { return cmp.Compare(a.GetRow(), b.GetRow()) })
 	return op, awaiting, nil
 }
 
 // parse parses a row from its record and fills in defaults for fields that it leaves out; ok is
-// false for an empty row.
+// false for a row that makes no link.
 func (m *importRun) parse(row *row) (ok bool) {
-	if !m.reader.Parse(row.record, &row.Row) {
+	if !m.reader.Parse(row.record, &row.Row) || row.IsRule {
 		return false
 	}
 	if row.Err == nil && m.template != nil {
 		row.Err = catalog.FillFromTemplate(&row.Link, m.template)
 	}
 	if row.Link.Domain == "" {
-		row.Link.Domain = m.links.Default
-		if only := m.links.Grant.Domains; len(only) == 1 {
-			row.Link.Domain = link.Domain(only[0])
-		}
+		row.Link.Domain = m.defaultDomain()
 	}
 	return true
+}
+
+// defaultDomain returns the domain of rows that name none.
+func (m *importRun) defaultDomain() link.Domain {
+	if only := m.links.Grant.Domains; len(only) == 1 {
+		return link.Domain(only[0])
+	}
+	return m.links.Default
+}
+
+// appendLosses appends the notes on what was not carried over from a row.
+func appendLosses(notes []*statepb.RowNote, row *exchange.Row) []*statepb.RowNote {
+	slug := shortened(string(row.Link.Slug))
+	for _, loss := range row.Lost {
+		notes = append(notes, &statepb.RowNote{
+			Row: row.Number, Slug: slug, Field: shortened(loss.Field), Text: shortened(loss.Text),
+		})
+	}
+	return notes
 }
 
 // complete fills in, for links that exist, the fields that the file has no column for,
@@ -215,11 +236,7 @@ func (m *importRun) add(op *statepb.ImportLinks, row *row, version uint32, hosts
 		row.Lost = append(row.Lost, exchange.Loss{Field: f.Name, Text: fmt.Sprintf(
 			"was left out: it requires cluster version %d; run `suodi cluster finalize` first", f.Version)})
 	}
-	for _, loss := range row.Lost {
-		op.Notes = append(op.Notes, &statepb.RowNote{
-			Row: row.Number, Slug: shortened(string(row.Link.Slug)), Field: shortened(loss.Field), Text: shortened(loss.Text),
-		})
-	}
+	op.Notes = appendLosses(op.Notes, &row.Row)
 	if row.old != nil && m.conflict == statepb.Conflict_CONFLICT_UPDATE {
 		if warning := reach.Check(row.old, &row.Link); warning != nil {
 			op.Notes = append(op.Notes, &statepb.RowNote{

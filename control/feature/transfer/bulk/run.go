@@ -43,6 +43,7 @@ type run struct {
 
 	understood []string // how the file was read
 	columns    []exchange.Column
+	ruleSets   []RuleSet
 	tried      dryRunLinks // for a dry run; has its own lock
 	samples    []Sample    // for a dry run
 	elsewhere  []Elsewhere // for a dry run
@@ -58,6 +59,7 @@ type Job struct {
 	// Understood says how ambiguities in the file were interpreted.
 	Understood []string
 	Columns    []exchange.Column // of a table
+	RuleSets   []RuleSet
 	// Samples are the first valid rows of a dry run.
 	Samples []Sample
 	// Elsewhere are the domains of a dry run's links that are not registered here.
@@ -83,6 +85,7 @@ func (r *run) current() *Job {
 		Ignored:    r.ignored,
 		Understood: r.understood,
 		Columns:    r.columns,
+		RuleSets:   slices.Clone(r.ruleSets),
 		notes:      slices.Clone(r.notes),
 		Samples:    slices.Clone(r.samples),
 		Elsewhere:  r.elsewhereNow(),

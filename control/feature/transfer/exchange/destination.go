@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"io"
 	"math/rand/v2"
@@ -32,6 +33,7 @@ func (r *Reader) setSite(l *link.Link) error {
 		if r.format.isTable() && bareHost.MatchString(*destination.url) {
 			*destination.url = "https://" + *destination.url
 		}
+		*destination.url = r.withinSite(*destination.url, l.Domain)
 		relative := *destination.url
 		if strings.Count(relative, "://") > 1 && several.MatchString(relative) {
 			return link.Refuse(destination.field, relative, "has several addresses", "keep one; if the space belongs to the address, write it as %20")
@@ -39,19 +41,53 @@ func (r *Reader) setSite(l *link.Link) error {
 		if !strings.HasPrefix(relative, "/") || strings.HasPrefix(relative, "//") {
 			continue
 		}
-		if r.options.Site == nil && r.format.hasColumns() { // In our own formats it is a path on the link's domain.
-			continue
-		}
-		if r.options.Site == nil {
-			return link.Refuse(destination.field, relative, "is relative", "specify the site that it belongs to, such as site=https://www.example.com")
+		domain := cmp.Or(canonical(l.Domain), r.options.Default)
+		if !r.format.hasColumns() && !r.takesPaths(domain) && r.options.Site == nil {
+			return refuseRelative(destination.field, relative)
 		}
 		if _, err := url.Parse(strings.ReplaceAll(relative, link.Placeholder, "")); err != nil {
 			return link.Refuse(destination.field, relative, "is not a path", "write it like /places/barn")
 		}
-		site := url.URL{Scheme: r.options.Site.Scheme, Host: r.options.Site.Host}
-		*destination.url = site.String() + relative
+		*destination.url = r.siteFor(domain) + relative
 	}
 	return nil
+}
+
+func refuseRelative(field, path string) error {
+	return link.Refuse(field, path, "is relative", "specify the site that it belongs to, such as site=https://www.example.com")
+}
+
+func (r *Reader) isSite(domain link.Domain) bool {
+	return r.options.IsSite != nil && r.options.IsSite(domain)
+}
+
+// siteFor returns the scheme and host that paths lead to from a domain, or "" if they stay on it.
+func (r *Reader) siteFor(domain link.Domain) string {
+	site := r.options.Site
+	if site == nil || canonical(link.Domain(strings.ToLower(site.Host))) == domain {
+		return ""
+	}
+	return (&url.URL{Scheme: site.Scheme, Host: site.Host}).String()
+}
+
+// takesPaths reports whether another server's paths are meant to stay on a domain: it is a site, or has been named as
+// the one that they belong to.
+func (r *Reader) takesPaths(domain link.Domain) bool {
+	return r.siteFor(domain) == "" && (r.options.Site != nil || r.isSite(domain))
+}
+
+// withinSite returns the path of a destination that is on the site of its own link, and other destinations as they are.
+func (r *Reader) withinSite(destination string, host link.Domain) string {
+	if r.format.HoldsAll() || r.options.IsSite == nil {
+		return destination
+	}
+	domain := cmp.Or(canonical(host), r.options.Default)
+	_, address, _ := strings.Cut(destination, "://")
+	path, isOwn := strings.CutPrefix(address, string(domain))
+	if !isOwn || !r.isSite(domain) || !r.takesPaths(domain) || path != "" && path[0] != '/' {
+		return destination
+	}
+	return "/" + strings.TrimLeft(path, "/")
 }
 
 // bareHost matches an address without its scheme. A name without www, a path or a common ending could be a file's.

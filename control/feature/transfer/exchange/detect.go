@@ -15,6 +15,10 @@ func detect(head []byte, name string) Format {
 	switch {
 	case text == "":
 		return ""
+	case tomlRedirect.MatchString(text), strings.EqualFold(name, "netlify.toml"):
+		return NetlifyTOML
+	case text[0] == '{' && firebaseHosting.MatchString(text):
+		return FirebaseJSON
 	case text[0] == '{' || text[0] == '[':
 		return detectJSON([]byte(text))
 	case insertInto.MatchString(text):

@@ -7,6 +7,8 @@
 // Files are streamed: only one record is held in memory. An invalid row is reported
 // with that row; only errors that make the rest of the file unreadable end it.
 //
+// Only a server's redirects are read ahead, to be sorted into links and a rule set for each domain: see sorter.go.
+//
 // # Native NDJSON
 //
 // One JSON object per line: a link in the form of the API, with all its fields. id and

@@ -32,6 +32,10 @@ const (
 	NginxConf    Format = "nginx"
 	ApacheMap    Format = "apache-map"
 	NetlifyRules Format = "netlify"
+	// NetlifyTOML has the redirects of netlify.toml.
+	NetlifyTOML Format = "netlify-toml"
+	// FirebaseJSON has the redirects of firebase.json.
+	FirebaseJSON Format = "firebase-json"
 	// Htaccess has the redirects of an Apache configuration.
 	Htaccess Format = "htaccess"
 	// Caddyfile has the redirects of a Caddy server.
@@ -47,6 +51,7 @@ const (
 var formats = []Format{
 	NDJSON, CSV, ShlinkCSV, ShlinkJSON, YOURLSCSV, YOURLSSQL, YOURLSPlugin, KuttJSON, BitlyJSON, BitlyCSV, DubJSON, DubCSV,
 	ShortIOJSON, RebrandlyJSON, CloudflareCSV, NginxMap, NginxConf, ApacheMap, NetlifyRules, Htaccess, Caddyfile, VercelJSON, RedirectionCSV, URLList,
+	NetlifyTOML, FirebaseJSON,
 }
 
 // Formats lists the formats that can be read.

@@ -282,8 +282,16 @@ func parseRedirect(row *Row, name string, arguments []string) error {
 		row.Link.Slug, row.Link.Forward.Path = "*", false // which appends what follows anyway
 		return nil
 	}
+	if strings.HasSuffix(arguments[0], "/") && endsInFile.MatchString(arguments[1]) {
+		// Apache appends what follows the slash to the name, and adds no slash of its own.
+		row.Link.URL, row.Link.Forward.Path = arguments[1]+"$1", false
+		return setBelow(row, arguments[0], "$1")
+	}
 	return setRulePath(row, arguments[0])
 }
+
+// endsInFile matches a destination that has a path, which does not end in a slash, and nothing after it.
+var endsInFile = regexp.MustCompile(`^(?:\w+://[^/]+)?/[^?#]*[^/?#]$`)
 
 func parseRedirectMatch(row *Row, arguments []string) error {
 	status, arguments := redirectStatus("", arguments)

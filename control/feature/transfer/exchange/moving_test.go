@@ -77,7 +77,7 @@ RewriteRule ^b(/.*)?$ https://example.org/?p=$1 [R]`, []string{
 		{"Caddyfile", ":80 {\n\tredir /docs https://example.org/docs\n}", []string{"2 /docs https://example.org/docs 302"}},
 		{"Caddyfile", "go.example.com {\n\tredir /docs https://example.org/docs permanent\n\tredir /a/* https://example.org{uri}\n\thandle /x {\n\t\tredir https://example.org/x\n\t}\n\tredir @phones https://example.org/m\n}", []string{
 			"2 go.example.com/docs https://example.org/docs 301", "3 go.example.com/a/* https://example.org/a/ append 302",
-			"5 ! is inside handle /x, so it may not apply to all visitors; move it outside if it does, or create the link by hand", "7 ! is for some visitors only; create it by hand, with a route",
+			"5 go.example.com/x https://example.org/x 302 -pattern", "7 ! is for some visitors only; create it by hand, with a route",
 		}},
 		{"vercel.json", `{"rewrites":[{"source":"/r","destination":"/s"}],"redirects":[{"source":"/a","destination":"https://example.org/a","permanent":true},{"source":"/b/:rest*","destination":"https://example.org/c/:rest*"},{"source":"/d/:id","destination":"https://example.org/"}]}`, []string{
 			"1 /a https://example.org/a link_wins 308", "2 /b/* https://example.org/c/ link_wins 307", "3 ! is a pattern; write a rule for each path that it should match",

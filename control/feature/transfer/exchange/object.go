@@ -74,6 +74,8 @@ func (r *Reader) parseObject(row *Row, data []byte) error {
 	switch r.format {
 	case VercelJSON:
 		return p.vercel()
+	case FirebaseJSON: // Those for one address are found when they are sorted.
+		return errPattern
 	case ShlinkJSON:
 		p.shlink()
 	case KuttJSON:

@@ -513,7 +513,7 @@ RewriteRule ^i$ https://example.com/i [R=301,L]
 Redirect 301 /j \`, exchange.Options{})
 	const condition = "! has a condition (RewriteCond %{QUERY_STRING}), which links do not support; create it by hand, with a route"
 	want := []string{
-		"4 " + condition,
+		"4 /page?id=7 https://example.com/barn 301",
 		"8 go.example.com/a https://example.com/a link_wins 301",
 		"10 /b https://example.com/b append 301",
 		"12 " + condition,
@@ -537,20 +537,20 @@ Redirect 301 /j \`, exchange.Options{})
 func TestWholeSites(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"/* https://new.example/:splat 301\n":                         "1 /* https://new.example/ link_wins 301",
-		"https://old.example/* https://new.example/:splat 301!\n":     "1 old.example/* https://new.example/ link_wins 301",
-		"old.example/* https://new.example/:splat\n":                  "1 old.example/* https://new.example/ link_wins 301",
+		"/* https://new.example/:splat 301\n":                         "1 /* https://new.example/ link_wins 301 -pattern",
+		"https://old.example/* https://new.example/:splat 301!\n":     "1 old.example/* https://new.example/ link_wins 301 -pattern",
+		"old.example/* https://new.example/:splat\n":                  "1 old.example/* https://new.example/ link_wins 301 -pattern",
 		"https://old.example/b/* https://new.example/c/:splat\n":      "1 old.example/b/* https://new.example/c/ link_wins 301",
 		"/ https://new.example/ 301\n":                                "1 ! is for the bare domain, which cannot be a link; make it the domain's root URL",
-		"Redirect 301 / https://new.example/\n":                       "1 /* https://new.example/ append 301",
-		"RewriteRule ^(.*)$ https://new.example/$1 [R=301,L]\n":       "1 /* https://new.example/ link_wins 301",
-		"RewriteRule ^ https://new.example%{REQUEST_URI} [R=301,L]\n": "1 /* https://new.example/ link_wins 301",
+		"Redirect 301 / https://new.example/\n":                       "1 /* https://new.example/ append 301 -pattern",
+		"RewriteRule ^(.*)$ https://new.example/$1 [R=301,L]\n":       "1 /* https://new.example/ link_wins 301 -pattern",
+		"RewriteRule ^ https://new.example%{REQUEST_URI} [R=301,L]\n": "1 /* https://new.example/ link_wins 301 -pattern",
 		"RewriteRule ^b\\.c/(.*)$ https://new.example/d/$1 [R=301]\n": "1 /b.c/* https://new.example/d/ link_wins 301",
 		"RewriteRule ^b(.*)$ https://new.example/d$1 [R=301]\n":       "1 /b https://new.example/d link_wins 301 -pattern",
-		"RewriteRule ^(.*)$ https://new.example/?from=$1 [R=301]\n":   "1 /* https://new.example/?from=%s 301 -url",
+		"RewriteRule ^(.*)$ https://new.example/?from=$1 [R=301]\n":   "1 /* https://new.example/?from=%s 301 -url -pattern",
 		"RewriteRule ^ https://%{HTTP_HOST}%{REQUEST_URI} [R=301]\n":  "1 ! is a regular expression; write a rule for each path that it should match",
 		"map $uri $to {\n~^/b/(.*)$ https://new.example/$1;\n}\n":     "2 /b/* https://new.example/",
-		"map $uri $to {\n~.* https://new.example$request_uri;\n}\n":   "2 /* https://new.example/",
+		"map $uri $to {\n~.* https://new.example$request_uri;\n}\n":   "2 /* https://new.example/ -pattern",
 	} {
 		if got := readAll(t, text, exchange.Options{}); !slices.Equal(got, []string{want}) {
 			t.Errorf("%s: %q; want %q", text, got, want)

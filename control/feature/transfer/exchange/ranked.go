@@ -67,7 +67,7 @@ const maxRankedPath = 4 * link.MaxSlug
 
 // firstWins reports whether the first of several rules for a path applies, however many others fit.
 func (f Format) firstWins() bool {
-	return f == NetlifyRules || f == NginxMap || f == Htaccess || f == Caddyfile || f == NginxConf
+	return f == NetlifyRules || f == NetlifyTOML || f == NginxMap || f == Htaccess || f == Caddyfile || f == NginxConf
 }
 
 func (r *ranked) next() (Record, error) {
@@ -110,7 +110,7 @@ func (r *ranked) next() (Record, error) {
 // rule parses a record; ok is false if it has no place among the rules.
 func (r *ranked) rule(record Record) (row Row, ok bool) {
 	row.Number = record.Number
-	if ok, err := r.reader.parse(&row, record); !ok || err != nil || row.ordered == 0 && r.reader.format == NginxMap {
+	if ok, err := r.reader.parse(&row, record); !ok || err != nil || row.IsRule || row.ordered == 0 && r.reader.format == NginxMap {
 		return row, false
 	}
 	r.reader.place(&row.Link)

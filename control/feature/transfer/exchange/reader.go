@@ -2,6 +2,7 @@ package exchange
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -14,6 +15,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"suodi/control/feature/transfer/patterns"
 	"suodi/control/lib/shape"
 	"suodi/control/protocol/link"
 )
@@ -33,6 +35,8 @@ type Row struct {
 	// *link.FieldError for an invalid field, else a clause whose subject is the
 	// row.
 	Err error
+	// IsRule says that the row makes no link: it is in one of the reader's rule sets, or nothing is needed for it.
+	IsRule bool
 
 	times    []writtenTime // not parsed yet
 	password string        // name of the field that says that the link has a password, which the file does not have
@@ -73,6 +77,12 @@ type Options struct {
 	// form.
 	Domain  link.Domain
 	Domains map[link.Domain]link.Domain
+	// Default is the domain that links without one will get.
+	Default link.Domain
+	// IsSite reports whether a domain has an origin; nil: none has.
+	IsSite func(link.Domain) bool
+	// Filters takes a server's redirects that links cannot represent; nil: their rows fail.
+	Filters Filters
 }
 
 // Reader reads a file of links row by row.
@@ -90,15 +100,18 @@ type Reader struct {
 	derives       bool  // slugs are derived from destinations
 	text          *text // the decoded file
 	notes         []string
+	sorter        *sorter // of a server's redirects
+	keepsHosts    bool    // Options.Domain is only for the redirects that name no host
 }
 
 // Record is an unparsed row.
 type Record struct {
 	Number  uint64
 	data    []byte
-	err     error  // why it cannot be read
-	cut     bool   // it is the file's last, without a line end
-	slashed uint64 // the row for the same path with or without what is below it; 0: none
+	err     error    // why it cannot be read
+	cut     bool     // it is the file's last, without a line end
+	slashed uint64   // the row for the same path with or without what is below it; 0: none
+	sorted  *sorting // nil: it is what its line alone makes
 	// columns override those of the reader, unless nil.
 	columns []column
 	header  int // bytes that its columns take, if it is the first record that has them
@@ -169,6 +182,11 @@ func (r *Reader) open(file *text) error {
 		return unknown(file.head)
 	case r.format == NDJSON && !startsArray(file.head):
 		r.source = &lines{framer: newFramer(file, 0)}
+	case r.format == NetlifyTOML || r.format == FirebaseJSON:
+		var err error
+		if r.source, err = openDocument(r.format, file); err != nil {
+			return err
+		}
 	case r.format.isJSON():
 		r.source = &objects{from: newScanner(file)}
 	case r.format == YOURLSSQL:
@@ -182,6 +200,10 @@ func (r *Reader) open(file *text) error {
 		r.source = &sites{from: newFramer(file, 0)}
 	default:
 		r.source = &lines{framer: newFramer(file, 0)}
+	}
+	if r.format.hasPatterns() {
+		r.sorter = &sorter{source: r.source, reader: r, sets: map[link.Domain]*patterns.Set{}, byRow: map[uint64]*sorting{}}
+		r.source = r.sorter
 	}
 	if r.format.firstWins() {
 		r.source = &ranked{source: r.source, reader: r, rows: rowsByPlace{seed: maphash.MakeSeed(), rows: map[uint64]uint64{}}}
@@ -273,7 +295,7 @@ func (r *Reader) Parse(record Record, row *Row) (ok bool) {
 		row.lose("slug", fmt.Sprintf("has the same path as row %d, but only one of the two links includes the paths below it: unlike on the old server, the path with just a trailing slash leads to the other link", record.slashed))
 	}
 	r.place(&row.Link)
-	if row.Err == nil {
+	if row.Err == nil && !row.IsRule {
 		row.Err = r.finish(row)
 	}
 	return true
@@ -281,6 +303,15 @@ func (r *Reader) Parse(record Record, row *Row) (ok bool) {
 
 // parse sets the fields that a record has.
 func (r *Reader) parse(row *Row, record Record) (ok bool, err error) {
+	ok, err = r.parseAlone(row, record)
+	if record.sorted != nil {
+		err = r.applySorting(row, record.sorted, err)
+	}
+	return ok, err
+}
+
+// parseAlone is parse for a record without regard to the others.
+func (r *Reader) parseAlone(row *Row, record Record) (ok bool, err error) {
 	defer func() { // files come from anywhere: none may end the process
 		if p := recover(); p != nil {
 			ok, err = true, fmt.Errorf("cannot be read because of a bug in Suodi; please report it with this row (%v)", p)
@@ -341,9 +372,16 @@ func (r *Reader) place(l *link.Link) {
 			return
 		}
 	}
-	if r.options.Domain != "" {
+	if r.options.Domain != "" && (l.Domain == "" || !r.keepsHosts) {
 		l.Domain = r.options.Domain
 	}
+}
+
+// domainOf returns the domain that a link for a host of the file, or for none, will be on.
+func (r *Reader) domainOf(host link.Domain) link.Domain {
+	l := link.Link{Domain: host}
+	r.place(&l)
+	return canonical(cmp.Or(l.Domain, r.options.Default))
 }
 
 // lines is a source of lines, or of rows of CSV. It skips empty ones.

@@ -41,7 +41,7 @@ func parseRule(format Format, row *Row, text string) (ok bool, err error) {
 		return parseNginx(row, text)
 	case ApacheMap:
 		return true, parseApache(row, text)
-	case NetlifyRules:
+	case NetlifyRules, NetlifyTOML:
 		return true, parseNetlify(row, text)
 	default:
 		return false, fmt.Errorf("files in format %s do not contain rules", format)
@@ -166,7 +166,7 @@ func nginxWord(text string) (word, rest string) {
 		switch c := text[i]; {
 		case c == text[0]:
 			return b.String(), text[i+1:]
-		case c == '\\' && i+1 < len(text):
+		case c == '\\' && i+1 < len(text) && strings.IndexByte(`\"'`, text[i+1]) >= 0: // Others belong to a pattern.
 			i++
 			b.WriteByte(text[i])
 		default:

@@ -140,6 +140,9 @@ func (r *Reader) guessColumns(head []byte) (format Format, t table, err error) {
 	}
 	for _, comma := range commas {
 		rows := slices.DeleteFunc(sampleOf(head, comma), func(row []string) bool { return isRemark(row[0]) })
+		if names := r.reversedColumns(rows); names != nil {
+			return CSV, table{comma: comma, header: above, names: names}, nil
+		}
 		if len(rows) > 0 && !slices.ContainsFunc(rows, func(row []string) bool { return !looksLikeCloudflare(row) }) {
 			return CloudflareCSV, table{comma: comma, header: above, names: cloudflareColumns}, nil
 		}
@@ -179,6 +182,30 @@ func (r *Reader) guessColumns(head []byte) (format Format, t table, err error) {
 		return URLList, table{comma: 0, header: above + titles, names: []string{"url"}}, nil
 	}
 	return "", t, nil
+}
+
+// reversedColumns returns the names for two columns of which the first has the destinations; nil for other rows. That is
+// so if the second has bare slugs, or addresses on a domain of short links that the first has none on.
+func (r *Reader) reversedColumns(rows [][]string) []string {
+	first, second := columnOf(rows, 0), columnOf(rows, 1)
+	if widthOf(rows) != 2 || !allOf(first, isURL) {
+		return nil
+	}
+	switch {
+	case allOf(second, r.isShortLink) && !slices.ContainsFunc(first, r.isShortLink):
+		return []string{"url", "short_url"}
+	case allOf(second, isWord) && allOf(second, isSlug) && !allOf(second, isStatus):
+		return []string{"url", "slug"}
+	}
+	return nil
+}
+
+// isShortLink reports whether a URL is on a domain that the links are known to be for, and that is not a site.
+func (r *Reader) isShortLink(value string) bool {
+	domain, _, err := splitAddress(value)
+	domain = canonical(domain)
+	isOurs := domain == r.options.Domain || domain == r.options.Default || r.options.Domains[domain] != ""
+	return err == nil && isURL(value) && isOurs && !r.isSite(domain)
 }
 
 func isPath(value string) bool { return strings.HasPrefix(value, "/") }

@@ -16,6 +16,9 @@ import (
 // zone. Notes of a long file are complete once it was read.
 func (r *Reader) Understood() []string {
 	notes := slices.Clone(r.notes)
+	if r.sorter != nil {
+		notes = append(notes, r.sorter.found.notes()...)
+	}
 	if late := r.text.late; late != nil && late.encoding != charset.UTF8 {
 		notes = append([]string{readAs(late.encoding.String(), late.sample)}, notes...)
 	}
@@ -53,7 +56,7 @@ func (r *Reader) understood(file *text) (notes []string) {
 	if r.format == Htaccess && doubledSlash.Match(file.head) {
 		notes = append(notes, "below a path, Redirect adds a slash even to a destination that ends in one (/new//page); links add none")
 	}
-	if r.format == NginxMap {
+	if r.format == NginxMap && !r.isSite(r.domainOf("")) {
 		notes = append(notes, "in a map, a path with a trailing slash is a different path; links match both")
 	}
 	if r.format == NginxConf {

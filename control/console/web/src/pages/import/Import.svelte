@@ -28,6 +28,9 @@
 	const report = $derived(job?.result ?? job?.preview);
 	/** The number of links that the import would create or change. */
 	const changes = $derived((job?.preview?.created ?? 0) + (job?.preview?.updated ?? 0));
+	const changesRules = $derived(
+		job?.preview?.rule_sets?.some((set) => set.outcome === 'created' || set.outcome === 'updated') ?? false,
+	);
 
 	catalog.load();
 	templates.load();
@@ -148,15 +151,15 @@
 	{#if job.preview && !job.result}
 		<Options {choice} onchange={choose} />
 		<div class="foot" data-foot>
-			{#if !changes && !job.busy}<span class="soft">{w().nothing}</span>{/if}
+			{#if !changes && !changesRules && !job.busy}<span class="soft">{w().nothing}</span>{/if}
 			<Button
 				kind="main"
 				large
-				disabled={!changes || job.busy === 'look'}
+				disabled={(!changes && !changesRules) || job.busy === 'look'}
 				busy={job.busy === 'import'}
 				onclick={() => run()}
 			>
-				{w().go(changes)}
+				{changesRules && !changes ? w().goWithRules : w().go(changes)}
 			</Button>
 		</div>
 	{:else if job.result && session.may('list-links')}

@@ -28,6 +28,12 @@
 			{/if}
 		{/each}
 	</dl>
+	{#each report.rule_sets ?? [] as set (set.filter)}
+		<p>{w().ruleSet(set.rows, set.domain, set.filter)} {w().ruleSetOutcomes[set.outcome]}</p>
+		{#each set.warnings ?? [] as warning (warning)}
+			<p class="warn">{escapeControls(sentence(warning))}</p>
+		{/each}
+	{/each}
 	{#each report.understood ?? [] as note, index (index)}
 		<p class="second">{escapeControls(sentence(note))}</p>
 	{/each}

@@ -58,6 +58,15 @@ export const importWords = words({
 		template: 'Link template for fields missing from the file',
 		tags: 'Tags for all new links',
 		noTemplate: 'None',
+		ruleSet: (rows: number, domain: string, name: string) =>
+			`Patterns in ${rows === 1 ? '1 row' : `${number(rows)} rows`} make the rule set ${name} for ${domain}.`,
+		ruleSetOutcomes: {
+			created: 'It is new.',
+			updated: 'It replaces the one of that name.',
+			unchanged: 'It is in force already.',
+			skipped: 'It is skipped, because another has that name.',
+		} as Record<string, string>,
+		goWithRules: 'Import the rules',
 		ignored: (columns: string) => `Columns not used: ${columns}`,
 		conflict: 'If a link already exists but is different',
 		conflicts: { fail: 'Report it', skip: 'Keep it', update: 'Replace it' } as Record<string, string>,
@@ -151,6 +160,15 @@ export const importWords = words({
 		template: '文件里没有的，按常用设置',
 		tags: '给所有新短链加标签',
 		noTemplate: '不用',
+		ruleSet: (rows: number, domain: string, name: string) =>
+			`${number(rows)} 行匹配模式组成 ${domain} 的规则集 ${name}。`,
+		ruleSetOutcomes: {
+			created: '这是新的规则集。',
+			updated: '它会替换同名的规则集。',
+			unchanged: '它已经在生效。',
+			skipped: '已有同名的规则集，所以跳过。',
+		} as Record<string, string>,
+		goWithRules: '导入规则',
 		ignored: (columns: string) => `用不上的列：${columns}`,
 		conflict: '短链已存在但不同时',
 		conflicts: { fail: '报告出来', skip: '保留现有的', update: '以文件为准' } as Record<string, string>,

@@ -1,0 +1,70 @@
+package filters
+
+import (
+	"context"
+	"errors"
+
+	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/staging"
+	"suodi/control/state"
+	"suodi/raftstore"
+)
+
+// Imports make rule sets, which are checked and pushed like any other.
+
+// SourceInForce returns the rule set of a filter's active version, or nil if it has none.
+func (s *Service) SourceInForce(ctx context.Context, name string) (source []byte, exists bool, err error) {
+	source, err = endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) ([]byte, error) {
+		filter, found, err := state.GetFilter(r, name)
+		exists = found
+		if err != nil || filter.GetCurrent() == 0 {
+			return nil, err
+		}
+		version, err := state.GetVersion(r, name, filter.GetCurrent())
+		if err != nil {
+			return nil, err
+		}
+		return staging.SourceOf(r, version)
+	})
+	return source, exists, err
+}
+
+// AdmitImported returns why a rule set could not be put in force, or nil.
+func (s *Service) AdmitImported(ctx context.Context, name string, source []byte) error {
+	version, err := endpoint.Latest(ctx, s.Core, state.ClusterVersion)
+	if err != nil {
+		return err
+	}
+	if version < state.AnswersVersion {
+		return errors.New("the cluster has not finished its upgrade; run `suodi cluster finalize` first")
+	}
+	candidate, err := s.stage.AdmitRules(ctx, name, source)
+	if err != nil {
+		return err
+	}
+	return s.stage.CheckEdgesRun(candidate)
+}
+
+// PushImported puts a rule set in force, in the chain unless it is to be bound by name. It returns the guard's warnings.
+func (s *Service) PushImported(ctx context.Context, name string, source []byte, isBound bool) ([]string, error) {
+	in := &pushFilterInput{ContentType: "application/yaml", Promote: promoteAll, Forecast: neverForecast, RawBody: source}
+	in.Name = name
+	if isBound {
+		in.Chain = "no"
+	}
+	pushed, err := s.pushFilter(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	return Warned{Warnings: pushed.Body.Warnings}.Findings(), nil
+}
+
+// Findings returns the texts of the warnings that are about visits.
+func (w Warned) Findings() (texts []string) {
+	for _, warning := range w.Warnings {
+		if warning.Location == aboutVisits {
+			texts = append(texts, warning.Message)
+		}
+	}
+	return texts
+}

@@ -1,0 +1,235 @@
+package patterns
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// The stages in which nginx tries what a server has.
+const (
+	inServer = iota
+	inExactLocation
+	inPreferredLocation
+	inRegexLocation
+	inPrefixLocation
+)
+
+// nginxRule is a rule while the blocks around its directive are read.
+type nginxRule struct {
+	Rule
+	// last are the tests of the last regular expression, which $1 refers to.
+	last []int
+}
+
+// Nginx returns the rule for the words of return, rewrite or an entry of a map, in some blocks within a server.
+func Nginx(blocks [][]string, words []string) (Rule, error) {
+	var r nginxRule
+	for _, block := range blocks {
+		var err error
+		switch block[0] {
+		case "map":
+			return NginxEntry(block[min(1, len(block)-1)], words)
+		case "location":
+			err = r.enterLocation(block[1:])
+		case "if":
+			err = r.enterIf(block[1:])
+		default:
+			err = ErrNotRedirect
+		}
+		if err != nil {
+			return r.Rule, err
+		}
+	}
+	answer := r.answerWithReturn
+	if words[0] == "rewrite" {
+		answer = r.answerWithRewrite
+	}
+	err := answer(words[1:])
+	return r.Rule, err
+}
+
+// NginxEntry returns the rule for a key and a value in a map of a variable.
+func NginxEntry(variable string, words []string) (Rule, error) {
+	r := nginxRule{Rule: Rule{Status: http.StatusFound}}
+	if len(words) != 2 || words[0] == "default" || words[0] == "include" {
+		return r.Rule, ErrNotRedirect
+	}
+	operator, key := "=", strings.TrimPrefix(words[0], `\`)
+	if expression, isRegex := strings.CutPrefix(words[0], "~"); isRegex {
+		key = strings.TrimPrefix(expression, "*")
+		operator = words[0][:len(words[0])-len(key)]
+		r.Rank.stage = inRegexLocation // Plain keys are tried first.
+	} else if !strings.HasPrefix(key, "/") {
+		return r.Rule, ErrNotRedirect
+	}
+	if err := r.compare(variable, operator, key); err != nil {
+		return r.Rule, err
+	}
+	err := r.setDestination(words[1], nginxVariables, r.variable)
+	return r.Rule, err
+}
+
+func (r *nginxRule) enterLocation(words []string) error {
+	if len(words) == 0 || strings.HasPrefix(words[0], "@") {
+		return ErrNotRedirect
+	}
+	kind, text := "", words[len(words)-1]
+	if len(words) > 1 {
+		kind = words[0]
+	}
+	beginning := test{subject: path, expression: "^" + regexp.QuoteMeta(text)}
+	switch kind {
+	case "=":
+		r.Rank = Rank{stage: inExactLocation}
+		r.require(test{subject: path, expression: exactly(text)})
+	case "~", "~*":
+		r.Rank = Rank{stage: inRegexLocation}
+		r.last = []int{r.require(pathTest(text, kind == "~*"))}
+	case "^~":
+		r.Rank = Rank{stage: inPreferredLocation, length: len(text)}
+		r.require(beginning)
+	default:
+		r.Rank = Rank{stage: inPrefixLocation, length: len(text)}
+		r.require(beginning)
+	}
+	return nil
+}
+
+// enterIf adds a condition, whose words still have the parentheses around it.
+func (r *nginxRule) enterIf(words []string) error {
+	text := strings.Join(words, "\n")
+	text = strings.TrimSuffix(strings.TrimPrefix(text, "("), ")")
+	words = strings.Split(strings.TrimSuffix(strings.TrimPrefix(text, "\n"), "\n"), "\n")
+	switch len(words) {
+	case 1:
+		return r.compare(words[0], "~", ".")
+	case 3:
+		return r.compare(words[0], words[1], words[2])
+	}
+	return errCondition(strings.Join(words, " "))
+}
+
+func errCondition(condition string) error {
+	return fmt.Errorf("has a condition (%.60s) on something else than path, query or host; write the rule by hand", condition)
+}
+
+var nginxSubjects = map[string]subject{
+	"$uri": path, "$document_uri": path, "$args": query, "$query_string": query,
+	"$host": host, "$http_host": host, "$server_name": host,
+}
+
+// compare adds the tests for a variable, an operator and a text.
+func (r *nginxRule) compare(variable, operator, text string) error {
+	operator, isNegated := strings.CutPrefix(operator, "!")
+	expression := exactly(text)
+	if operator != "=" {
+		expression = fromPCRE(text, operator == "~*")
+	}
+	before := len(r.tests)
+	of, isSubject := nginxSubjects[variable]
+	name, isParameter := strings.CutPrefix(variable, "$arg_")
+	switch {
+	case variable == "$scheme" || variable == "$http_x_forwarded_proto":
+		return holdsOverHTTPS(expression, "https", isNegated)
+	case isSubject:
+		r.require(test{subject: of, expression: expression, isNegated: isNegated})
+	case isParameter && text != "" && (operator == "=" || text == "."):
+		value := cmp.Or(map[string]string{".": "[^&]+"}[text], regexp.QuoteMeta(text))
+		r.tests[r.require(hasParameter(name, value))].isNegated = isNegated
+	case variable == "$request_uri" && !isNegated:
+		r.compareAddress(expression)
+	default:
+		return errCondition(variable)
+	}
+	if operator != "=" && !isNegated {
+		r.last = nil
+		for at := before; at < len(r.tests); at++ {
+			r.last = append(r.last, at)
+		}
+	}
+	return nil
+}
+
+// compareAddress adds the tests for an expression that sees the path with its query.
+func (r *nginxRule) compareAddress(expression string) {
+	flags, expression := cutFlags(expression)
+	ofPath, ofQuery, hasQuery := cutAtQuery(expression)
+	r.require(test{subject: path, expression: flags + ofPath})
+	switch {
+	case hasQuery:
+		r.require(test{subject: query, expression: flags + ofQuery})
+	case !strings.HasPrefix(expression, "^") || strings.ContainsAny(expression, "*+%"):
+		r.Remarks = append(r.Remarks, "is compared with the decoded path; nginx compares it with the path and the query as they were sent")
+	}
+}
+
+var (
+	nginxVariables = regexp.MustCompile(`\$is_args\$(?:args|query_string)|\$(\d)|\$\{(\w+)\}|\$(\w+)`)
+
+	nginxValues = map[string]string{
+		"request_uri": wholeAddress, "uri": wholePath, "document_uri": wholePath, "args": "{query}", "query_string": "{query}",
+		"host": "{host}", "http_host": "{host}", "server_name": "{host}", "scheme": "https", "dollar": "$",
+		"": questionQuery,
+	}
+)
+
+// variable returns what replaces a match of nginxVariables.
+func (r *nginxRule) variable(found []string) (string, bool) {
+	name := found[1] + found[2] + found[3]
+	if number, err := strconv.Atoi(name); err == nil {
+		mark := r.numbered(r.last, number)
+		return mark, number > 0 && mark != ""
+	}
+	if parameter, isParameter := strings.CutPrefix(name, "arg_"); isParameter {
+		always := "^(?:(?:.*?&)??" + regexp.QuoteMeta(parameter) + "=([^&]*))?"
+		return groupMark(r.require(test{subject: query, expression: always}), 1), true
+	}
+	if value, isKnown := nginxValues[name]; isKnown {
+		return value, true
+	}
+	return r.named(name)
+}
+
+func (r *nginxRule) answerWithReturn(arguments []string) error {
+	if len(arguments) == 0 {
+		return ErrNotRedirect
+	}
+	status, err := strconv.Atoi(arguments[0])
+	if err != nil {
+		status, arguments = http.StatusFound, []string{"", arguments[0]}
+	}
+	if err := r.setStatus(status); err != nil || !isRedirect(status) {
+		return err
+	}
+	if len(arguments) != 2 {
+		return ErrNotRedirect
+	}
+	return r.setDestination(arguments[1], nginxVariables, r.variable)
+}
+
+func (r *nginxRule) answerWithRewrite(arguments []string) error {
+	if len(arguments) < 2 {
+		return ErrNotRedirect
+	}
+	r.last = []int{r.require(pathTest(arguments[0], false))}
+	to, dropsQuery := strings.CutSuffix(arguments[1], "?")
+	if err := r.setDestination(to, nginxVariables, r.variable); err != nil {
+		return err
+	}
+	switch flag := strings.Join(arguments[2:], " "); {
+	case flag == "permanent":
+		r.Status = http.StatusMovedPermanently
+	case flag == "redirect" || origin.MatchString(r.to):
+		r.Status = http.StatusFound
+	default:
+		return ErrNotRedirect
+	}
+	if !dropsQuery {
+		r.keepQuery()
+	}
+	return nil
+}
