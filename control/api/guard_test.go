@@ -288,6 +288,18 @@ func TestHarmlessChangesPassAStrictGuard(t *testing.T) {
 	n.push("x?promote=all", strings.Replace(limited, "100/", "10/", 1)).problem(409, "once a limit")
 }
 
+func TestGuardKnowsThePagesOfSites(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	const closing = "{name: x, paths: all, rules: [{when: link.missing, then: deny}]}"
+	n.push("y?promote=all&strict=true&chain=no", strings.Replace(closing, "x", "y", 1)).want(201)
+	n.do("PUT", "/v1/domains/shop.example", `{"origin":"https://origin.example"}`).want(200)
+	n.push("x?promote=all&strict=true", closing).problem(409, "the pages of the site shop.example")
+	n.do("PATCH", "/v1/domains/shop.example?strict=true", `{"filters":[{"name":"y"}]}`).problem(409, "would refuse")
+	onePage := strings.Replace(closing, "link.missing", `'visit.path == "/cart"'`, 1)
+	n.push("x?promote=all&strict=true", onePage).want(201)
+}
+
 func TestGuardSaysWhenEdgesDoNotTell(t *testing.T) {
 	t.Parallel()
 	n := open(t)

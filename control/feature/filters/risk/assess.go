@@ -51,6 +51,9 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 	limited, cancel := a.Stage.Within(ctx, runTimeout)
 	defer cancel()
 	found, err := c.run(limited)
+	if err == nil && len(found) == 0 {
+		found, err = c.onSites(limited)
+	}
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -82,7 +85,7 @@ func (a *Assessor) rehearse(
 	if err != nil {
 		return nil, err
 	}
-	c := &comparison{zone: view.TimeZones(), now: a.Now()}
+	c := &comparison{zone: view.TimeZones(), now: a.Now(), sites: sitesOf(view, change)}
 	if c.earlier, err = crowdFor(r, change, recent, view.Default); err != nil {
 		return nil, err
 	}
@@ -93,7 +96,7 @@ func (a *Assessor) rehearse(
 	if err := change.Make(ctx, rehearsal{draft, c.now}); err != nil {
 		return nil, err
 	}
-	visited := c.earlier.links()
+	visited := append(c.earlier.links(), c.sites...)
 	edges := len(a.Stage.Backend.Edges())
 	if c.before, err = readSetup(r, visited, edges, &a.Stage.Sets); err != nil {
 		return nil, err

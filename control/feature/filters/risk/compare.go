@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 )
 
@@ -17,6 +18,7 @@ type comparison struct {
 	before, after *setup
 	// earlier and later are the same visits, as they are recognised before and after.
 	earlier, later crowd
+	sites          []link.Key // their home pages
 	zone           zoneOf
 	now            time.Time
 }

@@ -2,5 +2,6 @@
 // many visitors. It rehearses the change on a draft of the state, and runs recent visits through all filters before and
 // after it: now, with every limit reached, and at later times. It must know nothing of HTTP.
 //
-// It sees what edges record of a visit: no headers or cookies, and of an address only its network.
+// It sees what edges record of a visit: no headers or cookies, and of an address only its network. Visits to
+// the pages of sites are made up.
 package risk

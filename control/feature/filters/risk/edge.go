@@ -88,6 +88,9 @@ func (e *edge) decide(sample *rollout.Sample) (result fate) {
 // meet passes the slot's visit to one filter, and reports whether that decides.
 func (f *fate) meet(slot *wasm.Slot, place int, params []byte) (isDecided bool) {
 	chain := slot.Chain()
+	if slot.Visit.NoLink && !slot.SeesAllPaths(chain, place) {
+		return false
+	}
 	name, filter := chain.At(place)
 	outcome := slot.Call(chain, place, params)
 	if errors.Is(outcome.Err, wasm.ErrNoInstance) { // An earlier visit broke it, which says nothing about this one.

@@ -30,6 +30,8 @@ type setup struct {
 	edges int
 	needs abi.Facts
 	asks  []abi.Ask
+	// seesAllPaths says that some filter also runs where no link is.
+	seesAllPaths bool
 	// rates are those of the limits that count all visits together, in visits a second.
 	rates []float64
 	// texts are the rule sets and parameters, in which dates may stand.
@@ -156,6 +158,7 @@ func (s *setup) readVersion(r raftstore.Reader, name string, number uint32) ([]b
 	s.texts = append(s.texts, source)
 	manifest := namedlist.ManifestOf(version.GetManifest())
 	s.needs |= manifest.Facts()
+	s.seesAllPaths = s.seesAllPaths || manifest.Paths == abi.AllPaths
 	if len(version.GetManifest()) == 0 {
 		s.needs |= abi.AllFacts
 	}
