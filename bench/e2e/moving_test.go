@@ -249,7 +249,9 @@ func (d difference) isNamed() bool {
 		}},
 		{wholeFile, "links match both", func() bool { return strings.HasSuffix(asked, "/") && asked == path(d.instead)+"/" }},
 		{wholeFile, "links ignore a slash", func() bool { return asked == path(d.instead)+"/" }},
-		{wholeFile, "without its slash", func() bool { return d.by < 0 && strings.EqualFold(asked, path(d.instead)) }},
+		{wholeFile, "that path itself", func() bool {
+			return d.by < 0 && strings.EqualFold(strings.TrimSuffix(asked, "/"), path(d.instead))
+		}},
 		{wholeFile, "the longest wins", func() bool { return d.instead != d.by && strings.HasPrefix(path(d.instead), path(d.by)) }},
 		{d.by, "Apache adds the rest of the path", func() bool { return strings.HasPrefix(d.there, d.here) }},
 		{d.by, "escapes more characters in the rest of the path", func() bool {

@@ -146,7 +146,7 @@ func (e *expansion) dropBare() {
 func (e *expansion) literal(b byte) {
 	switch {
 	case e.bare && b == '&':
-		e.bare = false
+		e.bare, e.last = false, b
 		return
 	case b == '#':
 		e.dropBare()

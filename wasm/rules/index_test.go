@@ -167,6 +167,7 @@ func TestGroupsOfQueriesAndWithNames(t *testing.T) {
 	long := strings.Repeat("x", 2*abi.MaxAsked)
 	for _, c := range []struct{ when, to, path, query, want string }{
 		{`visit.query.matches("^id=([0-9]+)")`, "/item/{1}", "/p", "id=7", "/item/7"},
+		{`true`, "/p?{query}&{query}", "/q", "", "/p"},
 		{`visit.query.matches("^old&(.*)")`, "/p?{1}", "/p", "old&a=1&b=2", "/p?a=1&b=2"},
 		{`visit.query.matches("^(a)") && visit.path.matches("^/(.*)")`, "/n/{1}", "/p", "a", "/n/p"},
 		{`visit.query.matches("^(?P<id>.*)") && visit.path.matches("^/(.*)")`, "/{1}/{id}", "/p", "7", "/p/7"},

@@ -326,7 +326,7 @@ func (f findings) notes() (notes []string) {
 		notes = append(notes, "links with a query also match with more parameters, and in any order")
 	}
 	if f.hasPrefixOnSite {
-		notes = append(notes, "a link for all paths below one, such as /blog/*, also answers that path without its slash")
+		notes = append(notes, "a link for all paths below one, such as /blog/*, also answers that path itself")
 	}
 	if f.hasSlashOutOfSite {
 		notes = append(notes, "on a domain without an origin, links ignore a slash at the end of a path; if the domain is to get an origin, set that first")
