@@ -42,7 +42,8 @@ func TestImportMakesRulesOnlyForThoseWhoMayPushThem(t *testing.T) {
 	n := open(t)
 	n.do("PUT", "/v1/domains/shop.example", `{}`).want(200)
 	with := func(scopes string) *node {
-		made := n.do("POST", "/v1/tokens", `{"name":"t`+strings.Repeat("x", len(scopes))+`","scopes":[`+scopes+`]}`).want(201)
+		made := n.do("POST", "/v1/tokens", `{"name":"t`+strings.Repeat("x", len(scopes))+`","scopes":[`+scopes+`]}`).
+			want(201)
 		return n.as(made.get("token").(string))
 	}
 	importRedirects(with(`"links:write"`), "", oldRedirects).is(2.0, "failed").is(nil, "rule_sets")

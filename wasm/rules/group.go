@@ -34,7 +34,10 @@ func groupNames(p abi.Pattern) []string {
 
 // group returns the placeholder for a group of the pattern in the condition that has it.
 func (g *generator) group(number int) (string, error) {
-	having := slices.DeleteFunc(slices.Clone(g.matched), func(p abi.Pattern) bool { return len(groupNames(p)) <= number })
+	having := slices.DeleteFunc(
+		slices.Clone(g.matched),
+		func(p abi.Pattern) bool { return len(groupNames(p)) <= number },
+	)
 	// Version 0.3 took no groups from the query, so they make none of its rule sets ambiguous.
 	others := slices.DeleteFunc(slices.Clone(having), func(p abi.Pattern) bool { return p.Of == abi.OfQuery })
 	if len(others) > 0 {

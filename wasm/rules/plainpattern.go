@@ -163,7 +163,8 @@ func takeLiterals(items []*syntax.Regexp) (cut cutPattern, rest []*syntax.Regexp
 		folds := item.Flags&syntax.FoldCase != 0
 		for at, r := range item.Rune {
 			isLetter := unicode.SimpleFold(r) != r
-			if r == utf8.RuneError || isLetter && (hasLetters && folds != cut.ignoresCase || folds && r > unicode.MaxASCII) {
+			if r == utf8.RuneError ||
+				isLetter && (hasLetters && folds != cut.ignoresCase || folds && r > unicode.MaxASCII) {
 				left := &syntax.Regexp{Op: syntax.OpLiteral, Flags: item.Flags, Rune: item.Rune[at:]}
 				return cut, append([]*syntax.Regexp{left}, items[i+1:]...)
 			}

@@ -210,7 +210,8 @@ func isIn(folder, name string) bool { return slices.Contains(strings.Split(folde
 
 // readsFiles reports whether a folder reads files that people import, all of whose errors they see.
 func readsFiles(folder string) bool {
-	return path.Base(folder) == "patterns" || isIn(folder, files) && slices.Contains([]string{files, "workbook", "charset"}, path.Base(folder))
+	return path.Base(folder) == "patterns" ||
+		isIn(folder, files) && slices.Contains([]string{files, "workbook", "charset"}, path.Base(folder))
 }
 
 // hint matches the place of a clause that may follow a mistake in a rule set.

@@ -45,9 +45,14 @@ func (s *Service) AdmitImported(ctx context.Context, name string, source []byte)
 	return s.stage.CheckEdgesRun(candidate)
 }
 
-// PushImported puts a rule set in force, in the chain unless it is to be bound by name. It returns the guard's warnings.
+// PushImported puts a rule set in force, in the chain unless it is to be bound. It returns the guard's warnings.
 func (s *Service) PushImported(ctx context.Context, name string, source []byte, isBound bool) ([]string, error) {
-	in := &pushFilterInput{ContentType: "application/yaml", Promote: promoteAll, Forecast: neverForecast, RawBody: source}
+	in := &pushFilterInput{
+		ContentType: "application/yaml",
+		Promote:     promoteAll,
+		Forecast:    neverForecast,
+		RawBody:     source,
+	}
 	in.Name = name
 	if isBound {
 		in.Chain = "no"

@@ -43,7 +43,8 @@ type Import struct {
 	// PutRules puts a rule set in force that Options.Filters has admitted, or says what would become of it.
 	PutRules func(context.Context, exchange.RuleSet) (RuleSet, error)
 	DryRun   bool
-	Compare  *Comparison // for a dry run: compare the links with another service instead of showing the result; nil: do not
+	// Compare has a dry run compare the links with another service instead of showing the result; nil: do not.
+	Compare *Comparison
 }
 
 // RuleSet is what has become of the patterns that a file has for one domain.

@@ -12,7 +12,7 @@ import (
 )
 
 // sites is a source of the redir directives of a Caddyfile. A record has a line each for the site's addresses, the
-// innermost block around the directive, the directive, and the matchers of these. Tabs separate the words of the last two.
+// innermost block around the directive, the directive, and the matchers of these. Tabs separate their words.
 type sites struct {
 	from    *framer
 	site    string     // its address, followed by any others that it has

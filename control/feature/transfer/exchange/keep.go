@@ -23,7 +23,8 @@ func (r *Reader) Keep(l, old *link.Link) {
 			field.Set(from.Field(i))
 		}
 	}
-	if r.format == NetlifyRules || r.format == NetlifyTOML || r.format == ApacheMap { // whose rules all pass queries on, without saying so
+	if r.format == NetlifyRules || r.format == NetlifyTOML ||
+		r.format == ApacheMap { // whose rules all pass queries on, without saying so
 		l.Forward.Query = old.Forward.Query
 	}
 	if r.format == NetlifyRules && netlifyStatus[old.Status] == l.Status { // as which it was exported

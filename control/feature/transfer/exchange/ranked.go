@@ -110,7 +110,11 @@ func (r *ranked) next() (Record, error) {
 // rule parses a record; ok is false if it has no place among the rules.
 func (r *ranked) rule(record Record) (row Row, ok bool) {
 	row.Number = record.Number
-	if ok, err := r.reader.parse(&row, record); !ok || err != nil || row.IsRule || row.ordered == 0 && r.reader.format == NginxMap {
+	if ok, err := r.reader.parse(
+		&row,
+		record,
+	); !ok || err != nil || row.IsRule ||
+		row.ordered == 0 && r.reader.format == NginxMap {
 		return row, false
 	}
 	r.reader.place(&row.Link)

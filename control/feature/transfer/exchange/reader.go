@@ -202,7 +202,12 @@ func (r *Reader) open(file *text) error {
 		r.source = &lines{framer: newFramer(file, 0)}
 	}
 	if r.format.hasPatterns() {
-		r.sorter = &sorter{source: r.source, reader: r, sets: map[link.Domain]*patterns.Set{}, byRow: map[uint64]*sorting{}}
+		r.sorter = &sorter{
+			source: r.source,
+			reader: r,
+			sets:   map[link.Domain]*patterns.Set{},
+			byRow:  map[uint64]*sorting{},
+		}
 		r.source = r.sorter
 	}
 	if r.format.firstWins() {

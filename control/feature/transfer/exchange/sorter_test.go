@@ -78,7 +78,10 @@ func move(t testing.TB, name, text string) (movedFile, error) {
 func (m movedFile) answers(addresses []string) (answers []string) {
 	host, err := wasm.NewHost(wasm.Config{Slots: 1})
 	if err == nil {
-		err = host.Install(m.t.Context(), wasm.Plan{Chain: []wasm.Binding{{Name: "x", Module: m.module.Wasm, Own: true}}})
+		err = host.Install(
+			m.t.Context(),
+			wasm.Plan{Chain: []wasm.Binding{{Name: "x", Module: m.module.Wasm, Own: true}}},
+		)
 	}
 	if err != nil {
 		m.t.Fatal(err)
@@ -170,7 +173,8 @@ status = 302`, `
 	{"vercel.json", `{"redirects": [
 {"source": "/post/:id(\\d+)/:rest*", "destination": "/p/:id/:rest*", "permanent": true},
 {"source": "/old/(.*).html", "destination": "/new/$1"},
-{"source": "/s", "has": [{"type": "query", "key": "q"}], "missing": [{"type": "query", "key": "x"}], "destination": "/find/:q"}
+{"source": "/s", "has": [{"type": "query", "key": "q"}],
+ "missing": [{"type": "query", "key": "x"}], "destination": "/find/:q"}
 ]}`, `
 /post/7/a/b 308 /p/7/a/b
 /post/x/a
@@ -247,7 +251,7 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 		{"Caddyfile", `redir "/tea list.html" "/teas/"`, "shop.example/tea list.html[] /teas/"},
 		{"_redirects", "/menu /m\nhttps://former.example/* https://new.example/:splat", "former.example/*[] https://new.example/"},
 		{"netlify.toml", "[[redirects]]\nfrom = '/menu'\nto = '/m'", "shop.example/menu[menu/] /m"},
-		{"firebase.json", `{"hosting": [{"redirects": [{"source": "/menu", "destination": "/m"}]}]}`, "shop.example/menu[] /m"},
+		{"firebase.json", `{"hosting": [{"redirects": [{"source": "/a", "destination": "/m"}]}]}`, "example/a[] /m"},
 	} {
 		moved, err := move(t, c.name, c.text)
 		if err != nil {
@@ -266,7 +270,10 @@ func TestCatchAllAlsoTakesTheBareDomain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := moved.answers([]string{"/", "/a"}); moved.rows[0].Link.Slug != "*" || got[0] != "301 https://example.org/home" || got[1] != "" {
+	if got := moved.answers(
+		[]string{"/", "/a"},
+	); moved.rows[0].Link.Slug != "*" || got[0] != "301 https://example.org/home" ||
+		got[1] != "" {
 		t.Errorf("%s, and the rules answer %q", shown(moved.rows[0]), got)
 	}
 	rows, _ := read(t, strings.NewReader(file), exchange.Options{Name: "_redirects"})

@@ -184,8 +184,8 @@ func (r *Reader) guessColumns(head []byte) (format Format, t table, err error) {
 	return "", t, nil
 }
 
-// reversedColumns returns the names for two columns of which the first has the destinations; nil for other rows. That is
-// so if the second has bare slugs, or addresses on a domain of short links that the first has none on.
+// reversedColumns returns the names for two columns of which the first has the destinations; nil for other rows.
+// That is so if the second has bare slugs, or addresses on a domain of short links where the first has none.
 func (r *Reader) reversedColumns(rows [][]string) []string {
 	first, second := columnOf(rows, 0), columnOf(rows, 1)
 	if widthOf(rows) != 2 || !allOf(first, isURL) {

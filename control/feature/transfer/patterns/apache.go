@@ -106,8 +106,20 @@ type Rewrite struct {
 type flags map[string]string
 
 var shortFlags = map[string]string{
-	"REDIRECT": "R", "NOCASE": "NC", "ORNEXT": "OR", "QSAPPEND": "QSA", "QSDISCARD": "QSD", "NOESCAPE": "NE", "LAST": "L",
-	"END": "L", "FORBIDDEN": "F", "GONE": "G", "PROXY": "P", "CHAIN": "C", "SKIP": "S", "NEXT": "N",
+	"REDIRECT":  "R",
+	"NOCASE":    "NC",
+	"ORNEXT":    "OR",
+	"QSAPPEND":  "QSA",
+	"QSDISCARD": "QSD",
+	"NOESCAPE":  "NE",
+	"LAST":      "L",
+	"END":       "L",
+	"FORBIDDEN": "F",
+	"GONE":      "G",
+	"PROXY":     "P",
+	"CHAIN":     "C",
+	"SKIP":      "S",
+	"NEXT":      "N",
 }
 
 func flagsOf(words []string) flags {
@@ -273,7 +285,11 @@ func rewritePattern(pattern string, ignoresCase bool) string {
 
 var (
 	conditionSubjects = map[string]subject{
-		"%{REQUEST_URI}": path, "%{QUERY_STRING}": query, "%{HTTP_HOST}": host, "%{SERVER_NAME}": host, "%{HTTP:HOST}": host,
+		"%{REQUEST_URI}":  path,
+		"%{QUERY_STRING}": query,
+		"%{HTTP_HOST}":    host,
+		"%{SERVER_NAME}":  host,
+		"%{HTTP:HOST}":    host,
 	}
 	// overHTTPS are the values of variables in a visit over HTTPS.
 	overHTTPS = map[string]string{

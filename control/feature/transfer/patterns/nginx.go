@@ -171,9 +171,17 @@ var (
 	nginxVariables = regexp.MustCompile(`\$is_args\$(?:args|query_string)|\$(\d)|\$\{(\w+)\}|\$(\w+)`)
 
 	nginxValues = map[string]string{
-		"request_uri": wholeAddress, "uri": wholePath, "document_uri": wholePath, "args": "{query}", "query_string": "{query}",
-		"host": "{host}", "http_host": "{host}", "server_name": "{host}", "scheme": "https", "dollar": "$",
-		"": questionQuery,
+		"request_uri":  wholeAddress,
+		"uri":          wholePath,
+		"document_uri": wholePath,
+		"args":         "{query}",
+		"query_string": "{query}",
+		"host":         "{host}",
+		"http_host":    "{host}",
+		"server_name":  "{host}",
+		"scheme":       "https",
+		"dollar":       "$",
+		"":             questionQuery,
 	}
 )
 

@@ -162,5 +162,8 @@ func (s *Set) writeTest(source *Source, m *member, domain string) {
 
 // isOrdinary reports whether a text has only characters that every encoder treats alike.
 func isOrdinary(text string) bool {
-	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || strings.ContainsRune("!\"#$%'()*+,:;<>?@[\\]^`{|}", r) })
+	return !strings.ContainsFunc(
+		text,
+		func(r rune) bool { return r < ' ' || strings.ContainsRune("!\"#$%'()*+,:;<>?@[\\]^`{|}", r) },
+	)
 }
