@@ -22,7 +22,7 @@ func TestTemplateSharesFields(t *testing.T) {
 		"forward": `{"query":"append"}`, "utm": `{"source":"poster"}`, "deep_links": `{"ios":"https://example.org/app"}`, "preview": `{"title":"Tea"}`,
 		"template": `"other"`, "filters": `[{"name":"x"}]`, "note": `"Ask Li"`, "space": `"brand"`, "external_id": `"17"`, "click_parameter": `"sclid"`, "aliases": `["hi"]`,
 		"live": `{"slots":[{"name":"1","url":"https://example.org/1"}]}`, "week": `{"entries":[{"days":["mon"],"title":"Sale","url":"https://example.org/mon"}]}`,
-		"page": `{"buttons":[{"title":"Menu","url":"https://example.org/menu"}]}`,
+		"page": `{"buttons":[{"title":"Menu","url":"https://example.org/menu"}]}`, "if_missing": `true`,
 	}
 	for _, f := range link.Fields {
 		if f.Set == link.SetNever {

@@ -328,8 +328,8 @@ func Meet(r raftstore.Reader, stored *statepb.Link) (ImportMatch, error) {
 	return MatchOther, nil
 }
 
-// TakenSlug reports whether the slug or an alias of a link to import belongs to another link, or it
-// would form a loop with stored links: it returns the field and the text of the note, "" if neither is so.
+// TakenSlug reports whether the slug or an alias of a link to import belongs to another link: it
+// returns the field and the text of the note, "" if none does.
 func TakenSlug(r raftstore.Reader, stored *statepb.Link) (field, text string, err error) {
 	old := &statepb.Link{}
 	if _, _, err := get(r, linkKeyOf(stored.GetDomain(), stored.GetSlug()), old); err != nil {
@@ -352,10 +352,7 @@ func TakenSlug(r raftstore.Reader, stored *statepb.Link) (field, text string, er
 	if err == nil && existing != nil && existing.GetId() != old.GetId() {
 		return "external_id", othersExternalID + existing.GetDomain() + "/" + existing.GetSlug(), nil
 	}
-	if err != nil {
-		return "", "", err
-	}
-	return refusedAddresses(r, stored, old)
+	return "", "", err
 }
 
 // fillFrom copies from old the fields that an imported link leaves open.

@@ -6,7 +6,6 @@ import (
 
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
-	"suodi/raftstore"
 )
 
 // maxChain is through how many links one may lead, on all its ways together. It bounds the work of a write, and must
@@ -165,17 +164,6 @@ func (a *applier) checkFoldedLoops(domain string, spelled map[string][]string) (
 		return nil, walkErr
 	}
 	return out, err
-}
-
-// refusedAddresses reports what an import would say about where a link is or leads, given the links that are stored:
-// it returns the field and the text of the note, "" if there is none. old is empty for a new link.
-func refusedAddresses(r raftstore.Reader, stored, old *statepb.Link) (field, text string, err error) {
-	a := &applier{batch: &draft{Reader: whole(r)}}
-	defer func(id uint64) { stored.Id = id }(stored.GetId())
-	stored.Id = old.GetId()
-	out, err := a.checkAddresses(stored, old)
-	field, text = AddressProblem(out.GetRefusal(), out.GetDetail())
-	return field, text, err
 }
 
 // AddressProblem puts a refusal of where a link is or leads into words; they are empty for other refusals. Imports

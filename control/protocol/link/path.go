@@ -24,6 +24,12 @@ func LeadingSlash[T string | []byte](text T) int {
 	return 0
 }
 
+// ParseRedirect is ParseDestination for what links redirect to, which may also be a path.
+func ParseRedirect(raw string, policy DestinationPolicy) (Destination, error) {
+	policy.paths = true
+	return ParseDestination(raw, policy)
+}
+
 // parsePath parses a link's destination that begins with a slash.
 func parsePath(s string, policy DestinationPolicy) (Destination, *FieldError) {
 	if err := checkURLText(s); err != nil {

@@ -38,7 +38,7 @@ func (m *importRun) count(ctx context.Context, op *statepb.ImportLinks) error {
 			if err != nil {
 				return err
 			}
-			field, text, err := state.TakenSlug(r, row.GetLink())
+			field, text, err := m.tried.refusal(r, row.GetLink(), was, m.conflict)
 			if err != nil {
 				return err
 			}

@@ -18,11 +18,12 @@ import (
 var dryRunSeed = maphash.MakeSeed()
 
 // dryRunLinks are the links that the rows of a dry run would have created or changed. A file may have
-// millions, so only hashes and destinations are kept.
+// millions, so only hashes and destinations are kept, except of those that may be part of a loop.
 type dryRunLinks struct {
 	mu    sync.Mutex
 	links map[uint64]dryRunLink // by the hash of the key
 	urls  urlBlocks
+	trial state.AddressTrial
 }
 
 type dryRunLink struct {
@@ -63,7 +64,7 @@ func (t *dryRunLinks) meet(r raftstore.Reader, row *statepb.Link, conflict state
 	case exists:
 		found = state.MatchOther
 	}
-	if found == state.MatchNone || found == state.MatchOther && conflict == statepb.Conflict_CONFLICT_UPDATE {
+	if isWritten(found, conflict) {
 		url := ""
 		if onlyLeads(state.ToLink(row, link.Revision{})) {
 			url = row.GetUrl()
@@ -71,6 +72,24 @@ func (t *dryRunLinks) meet(r raftstore.Reader, row *statepb.Link, conflict state
 		t.remember(key, sum, url)
 	}
 	return found, nil
+}
+
+// refusal returns the field and the text of the note on a row with a match, if the state would refuse its link.
+func (t *dryRunLinks) refusal(
+	r raftstore.Reader, row *statepb.Link, was state.ImportMatch, conflict statepb.Conflict,
+) (field, text string, err error) {
+	field, text, err = state.TakenSlug(r, row)
+	if err != nil || text != "" || !isWritten(was, conflict) {
+		return field, text, err
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.trial.Try(r, row)
+}
+
+// isWritten reports whether an import stores a row with a match.
+func isWritten(found state.ImportMatch, conflict statepb.Conflict) bool {
+	return found == state.MatchNone || found == state.MatchOther && conflict == statepb.Conflict_CONFLICT_UPDATE
 }
 
 // remember records a link. The mutex is held.
@@ -85,7 +104,7 @@ func (t *dryRunLinks) remember(key link.Key, sum uint64, url string) {
 func (t *dryRunLinks) forget() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.links, t.urls = nil, nil
+	t.links, t.urls, t.trial = nil, nil, state.AddressTrial{}
 }
 
 // urlBlockSize is the size of a block of URLs, in bytes.

@@ -30,7 +30,7 @@ func (m *URLMove) Normalize() error {
 		field string
 		url   *string
 	}{{"move.from", &m.From}, {"move.to", &m.To}} {
-		destination, err := link.ParseDestination(*one.url, link.DestinationPolicy{})
+		destination, err := link.ParseRedirect(*one.url, link.DestinationPolicy{})
 		if err != nil {
 			return &link.FieldError{Field: one.field, Value: *one.url, Reason: "is not a valid destination", Hint: "use one like https://example.org/"}
 		}
