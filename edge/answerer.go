@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"net"
 
 	"suodi/control/lib/country"
@@ -46,16 +47,16 @@ func (s *Server) newAnswerer() *answer.Answerer {
 
 // newOrigins returns what passes requests to the origins of sites.
 func (s *Server) newOrigins() *site.Proxy {
-	return site.New(site.Config{
-		Private: s.config.PrivateOrigins,
-		Cluster: func() string {
-			cluster, _ := s.table.Held()
-			return cluster
-		},
-		MaxOpen: maxConnections() / 2, // each needs a descriptor beside its visitor's
-		Report:  s.notePassed,
-		Logger:  s.loggerOf("site"),
-	})
+	config := s.siteConfig
+	config.Private = s.config.PrivateOrigins
+	config.Cluster = func() string {
+		cluster, _ := s.table.Held()
+		return cluster
+	}
+	config.MaxOpen = cmp.Or(config.MaxOpen, maxConnections()/2) // each needs a descriptor beside its visitor's
+	config.Report = s.notePassed
+	config.Logger = s.loggerOf("site")
+	return site.New(config)
 }
 
 // tlsPort returns the port for visitors over TLS; it is empty while the edge does not listen there.

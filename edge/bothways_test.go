@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge"
 )
 
@@ -158,4 +160,61 @@ func converse(t *testing.T, server *edge.Server, pieces ...string) string {
 	_ = conn.(*net.TCPConn).CloseWrite()
 	answer, _ := io.ReadAll(conn) // a reset after the answer is no difference
 	return secrets.ReplaceAllString(dates.ReplaceAllString(string(answer), "Date: now"), "")
+}
+
+// netHTTPDiffers are the streams that net/http reads in another way than fasthttp, with the statuses at its door.
+var netHTTPDiffers = map[string][]int{
+	"too long a head":    {302, 302}, // sites have more cookies
+	"HTTP/2.0":           {505},
+	"HTTP/1.0, kept":     {302},
+	"a bad escape":       {400},
+	"a bad port":         {302, 302},
+	"an IPv6 host":       {400, 302},
+	"a user in the host": {400},
+
+	"smuggled: a length in the trailer": {302},
+	"smuggled: chunks in HTTP/1.0":      {302},
+	"smuggled: an unknown coding":       {501},
+	"smuggled: chunks twice":            {501},
+}
+
+// TestClusterThirdDoor sends the same to a domain without an origin through the door for sites, which has its
+// connection after a request for a site: it answers like the others. Only its refusals of what it cannot read
+// look different.
+func TestClusterThirdDoor(t *testing.T) {
+	const site = "shop.example"
+	server := openSite(t, func(*edge.Config) {})
+	newRichLinks(t, server)
+	change(t, server, &feedpb.Entry{Bucket: feed.BucketDomains, Key: []byte(site), Value: marshal(t, &feedpb.Domain{
+		Name: site, Origin: &feedpb.Origin{Url: "http://unused.example"}, RobotsTxt: "site",
+	})})
+	for name, stream := range streams() {
+		want, _ := readReplies(t, converse(t, server, stream))
+		got, _ := readReplies(t, converse(t, server, headOf("POST /robots.txt", site)+stream))
+		got = got[1:]
+		isRight := slices.EqualFunc(got, want, isSameReply)
+		if statuses, differs := netHTTPDiffers[name]; differs {
+			isRight = slices.Equal(statusesOf(got), statuses)
+		}
+		if !isRight {
+			t.Errorf("%s is answered %v instead of %v", name, statusesOf(got), statusesOf(want))
+		}
+	}
+}
+
+func statusesOf(replies []fetched) (statuses []int) {
+	for _, reply := range replies {
+		statuses = append(statuses, reply.status)
+	}
+	return statuses
+}
+
+// isSameReply compares a reply of the door for sites with another door's.
+func isSameReply(got, want fetched) bool {
+	if got.header["Server"] == nil { // net/http has refused it
+		return got.status == want.status
+	}
+	got.header.Del("Connection")
+	want.header.Del("Connection")
+	return got.status == want.status && got.body == want.body && maps.EqualFunc(got.header, want.header, slices.Equal)
 }

@@ -22,6 +22,7 @@ import (
 	"suodi/edge/lease"
 	"suodi/edge/lease/leasetest"
 	"suodi/edge/replica"
+	"suodi/edge/site"
 	"suodi/edge/wire/ring"
 )
 
@@ -37,6 +38,27 @@ func Offline(config Config) (*Server, error) {
 
 // OpenSteered is Open for an edge that tests can lend visits to, like an offline one.
 func OpenSteered(config Config) (*Server, error) { return newSteered(config).open() }
+
+// OpenWithOrigins is Open with settings for origins that an operator cannot change.
+func OpenWithOrigins(config Config, origins site.Config) (*Server, error) {
+	s := newSteered(config)
+	s.siteConfig = origins
+	return s.open()
+}
+
+// OfflineWithOrigins is Offline for an edge whose door for sites is open to ServeSite.
+func OfflineWithOrigins(config Config, origins site.Config) (*Server, error) {
+	s := newSteered(config)
+	s.siteConfig = origins
+	if err := s.prepare(); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	s.sites.start()
+	return s, nil
+}
+
+// ServeSite hands a connection to the door for sites.
+func (s *Server) ServeSite(conn net.Conn) { s.sites.take(&siteConn{Conn: conn}) }
 
 func newSteered(config Config) *Server {
 	s := newServer(config)
@@ -255,3 +277,6 @@ func (s *Server) hold(step string) (release func()) {
 
 // Loop returns what answers for a loop of io_uring.
 func (s *Server) Loop() ring.Answerer { return s.newOnLoop(0) }
+
+// ReleaseAll ends everything but the transfers between visitors and origins.
+func (s *Server) ReleaseAll() { s.release() }

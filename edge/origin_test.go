@@ -396,7 +396,8 @@ func TestClusterAnswersArriveUnchanged(t *testing.T) {
 		if got := b.do(t, "HEAD", "/large", ""); got.header.Get("Content-Length") != "5000000" {
 			t.Errorf("HEAD: %v", got.header)
 		}
-		if got := b.do(t, "PUT", "/up", string(large), "Expect: 100-continue"); !strings.HasSuffix(got.body, string(large)) {
+		got := b.do(t, "PUT", "/up", string(large), "Expect: 100-continue")
+		if !strings.HasSuffix(got.body, string(large)) {
 			t.Errorf("an upload: status %d, %d bytes", got.status, len(got.body))
 		}
 		wantHints(t, b)
@@ -507,7 +508,8 @@ func TestClusterDomainHeaders(t *testing.T) {
 		putDomain(t, server, func(d *feedpb.Domain) {
 			d.Origin = &feedpb.Origin{Url: url}
 			d.Headers = []*feedpb.Header{
-				{Name: "strict-transport-security", Value: hsts}, {Name: "Vary", Value: "Origin"},
+				{Name: "strict-transport-security", Value: hsts},
+				{Name: "Vary", Value: "Origin"},
 				{Name: "Server", Value: "shop"},
 			}
 		})

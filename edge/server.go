@@ -69,6 +69,7 @@ type Server struct {
 	http        *fasthttp.Server
 	sites       *siteDoor
 	origins     *site.Proxy
+	siteConfig  site.Config // is empty, except in tests
 	connections *limit.Connections
 	listen      listeners
 	ring        ringServing

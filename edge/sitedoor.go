@@ -2,19 +2,15 @@ package edge
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"suodi/control/lib/repeat"
-	"suodi/edge/answer"
-	"suodi/edge/limit"
 	"suodi/edge/site"
 )
 
@@ -150,6 +146,9 @@ func (d *siteDoor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	visit.readHead(conn)
+	if r.ContentLength != 0 && !d.server.settings.Routing.Load().IsSite(visit.request.Host) && !visit.readShortBody() {
+		return
+	}
 	if !d.whileAnswering(func() { d.server.answerer.Answer(&visit.request, &visit.response) }) {
 		visit.refuse(http.StatusServiceUnavailable)
 		return
@@ -169,134 +168,4 @@ func (d *siteDoor) whileAnswering(use func()) (called bool) {
 		use()
 	}
 	return !d.isStopped
-}
-
-// siteVisit is one request at the door for sites. It implements site.Visit.
-type siteVisit struct {
-	exchange
-	door     *siteDoor
-	writer   http.ResponseWriter
-	received *http.Request
-	instead  *answer.Response // of the origin's 404 or 410; nil: none
-}
-
-// readHead fills in the request as package answer has it.
-func (v *siteVisit) readHead(conn *siteConn) {
-	r := v.received
-	size := len(r.Method) + len(r.Host) + len(r.RequestURI)
-	for name, values := range r.Header {
-		for _, value := range values {
-			size += len(name) + len(value) + len("; ")
-		}
-	}
-	room := make([]byte, 0, size) // one allocation for all texts
-	keep := func(text string) []byte {
-		room = append(room, text...)
-		return room[len(room)-len(text) : len(room) : len(room)]
-	}
-	v.request = answer.Request{
-		Method:      keep(r.Method),
-		Host:        keep(r.Host),
-		Target:      keep(r.RequestURI),
-		Headers:     make([]answer.Header, 0, len(r.Header)),
-		Unsupported: r.ProtoMajor != 1 && !conn.isTLS,
-		Peer:        limit.AddressOf(conn.RemoteAddr()),
-		TLS:         conn.isTLS,
-		Received:    time.Now(),
-		Affinity:    conn.affinity,
-	}
-	for name, values := range r.Header {
-		if name == "Cookie" {
-			values = []string{strings.Join(values, "; ")}
-		}
-		for _, value := range values {
-			v.request.Headers = append(v.request.Headers, answer.Header{Name: keep(name), Value: keep(value)})
-		}
-	}
-	if r.ContentLength != 0 {
-		v.request.ReadBody = v.readBody
-	}
-}
-
-// readBody returns a form that a link has asked for; nil if it is too large or does not arrive.
-func (v *siteVisit) readBody() []byte {
-	v.limitReading()
-	body, err := io.ReadAll(http.MaxBytesReader(v.writer, v.received.Body, maxPost))
-	if err != nil {
-		return nil
-	}
-	return body
-}
-
-// limitReading bounds the time for the body of a request that the edge answers itself.
-func (v *siteVisit) limitReading() {
-	deadline := time.Now().Add(v.door.server.config.ReadTimeout)
-	_ = http.NewResponseController(v.writer).SetReadDeadline(deadline) // if it fails, so does reading
-}
-
-// refuse answers a request that no visit has seen.
-func (v *siteVisit) refuse(status int) {
-	v.door.server.answerer.Refuse(status, &v.response)
-	v.send(&v.response)
-}
-
-// send sends one of the edge's own answers.
-func (v *siteVisit) send(response *answer.Response) {
-	if v.received.ContentLength != 0 { // net/http reads the rest of a short body
-		v.limitReading()
-	}
-	deadline := time.Now().Add(v.door.server.config.WriteTimeout)
-	_ = http.NewResponseController(v.writer).SetWriteDeadline(deadline) // if it fails, so does writing
-	header := v.writer.Header()
-	clear(header)
-	for i := range response.Fields {
-		field := &response.Fields[i]
-		header[field.Name] = append(header[field.Name], string(field.Value))
-	}
-	if header["Server"] == nil {
-		header.Set("Server", serverName)
-	}
-	if response.Status != http.StatusNoContent {
-		header.Set("Content-Length", strconv.Itoa(len(response.Body)))
-	}
-	if v.IsLast() {
-		header.Set("Connection", "close")
-	}
-	v.writer.WriteHeader(response.Status)
-	_, _ = v.writer.Write(response.Body) // the visitor may have gone
-}
-
-// Response implements site.Visit.
-func (v *siteVisit) Response() *answer.Response { return &v.response }
-
-// IsLast implements site.Visit. A proxy in front may disagree about where a chunked request ends, or one of HTTP/1.0,
-// whose Transfer-Encoding net/http ignores: see closeAfterChunked.
-func (v *siteVisit) IsLast() bool {
-	r, server := v.received, v.door.server
-	isAmbiguous := len(r.TransferEncoding) > 0 || !r.ProtoAtLeast(1, 1)
-	return isAmbiguous || server.leaving.Load() || server.stopping.Load()
-}
-
-// AnswerMissing implements site.Visit.
-func (v *siteVisit) AnswerMissing() (status int, replaces bool) {
-	instead := &answer.Response{}
-	v.door.whileAnswering(func() { replaces = v.door.server.answerer.AnswerMissing(&v.request, instead) })
-	if replaces {
-		v.instead = instead
-	}
-	return instead.Status, replaces
-}
-
-// End implements site.Visit.
-func (v *siteVisit) End(status int, isSent bool) {
-	answerer := v.door.server.answerer
-	switch {
-	case v.instead != nil: // that visit is in the access log
-		v.send(v.instead)
-	case isSent:
-		answerer.EndPassage(&v.response.Passage, status)
-	default:
-		answerer.ShowNotPassed(&v.request, &v.response, status)
-		v.send(&v.response)
-	}
 }

@@ -3,6 +3,7 @@ package edge_test
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"io"
 	"net/http"
 	"slices"
@@ -110,6 +111,73 @@ func TestTrailersAreNotHeaders(t *testing.T) {
 	} {
 		if pageFor(head+chunks+"0\r\n"+chinese+"\r\n") != usual {
 			t.Errorf("%s trailer chose the page's language", name)
+		}
+	}
+}
+
+// readReplies returns the final responses in all that an edge has answered on a connection.
+func readReplies(t *testing.T, answered string) (replies []fetched, closes bool) {
+	t.Helper()
+	for reader := bufio.NewReader(strings.NewReader(answered)); ; {
+		// Only its own request says that a response has no body.
+		if ahead, _ := reader.Peek(len("HTTP/1.")); len(ahead) == 0 {
+			return replies, closes
+		}
+		response, err := http.ReadResponse(reader, nil)
+		check(t, err)
+		var body []byte
+		if ahead, _ := reader.Peek(len("HTTP/1.")); string(ahead) != "HTTP/1." {
+			body, err = io.ReadAll(response.Body)
+			check(t, err)
+			check(t, response.Body.Close())
+		}
+		if response.StatusCode >= http.StatusOK {
+			replies = append(replies, fetched{status: response.StatusCode, header: response.Header, body: string(body)})
+			closes = response.Close
+		}
+	}
+}
+
+// netHTTPSays are the statuses that net/http gives some of the smuggled requests in place of 400. It takes those with
+// 200 for a request without a body and drops the trailer; nothing after them is read.
+var netHTTPSays = map[string]int{
+	"chunks twice":            http.StatusNotImplemented,
+	"an unknown coding":       http.StatusNotImplemented,
+	"chunks in HTTP/1.0":      http.StatusOK,
+	"a length in the trailer": http.StatusOK,
+}
+
+// TestSmugglingToOrigin sends the same through the door for sites, for a page and for a link. The origin gets no more
+// than is answered, and nothing that it could read in another way.
+func TestSmugglingToOrigin(t *testing.T) {
+	t.Parallel()
+	server, origin := newFrontedSite(t)
+	behind := headOf("GET /behind", siteDomain, "Connection: close")
+	for _, test := range smuggled {
+		want := slices.Repeat([]int{http.StatusOK}, len(test.want))
+		if test.want[0] == http.StatusBadRequest {
+			want[0] = cmp.Or(netHTTPSays[test.name], http.StatusBadRequest)
+		}
+		forPage := strings.Replace(test.request, "/plain", "/page", 1)
+		replies, closes := readReplies(t, throughSiteDoor(server, forPage+behind))
+		var got []int
+		passed := 0
+		for _, reply := range replies {
+			got = append(got, reply.status)
+			if reply.status == http.StatusOK {
+				passed++
+			}
+		}
+		whole, err := origin.take()
+		if !slices.Equal(got, want) || !closes || len(whole) != passed || err != nil {
+			t.Errorf("%s: answered %v, closed %t; want %v and closed; the origin got %q, %v",
+				test.name, got, closes, want, whole, err)
+		}
+
+		replies, closes = readReplies(t, throughSiteDoor(server, test.request+behind))
+		whole, err = origin.take()
+		if len(replies) != len(want) || !closes || len(whole) != len(want)-1 || err != nil {
+			t.Errorf("%s, for a link: %d answers, closed %t; the origin got %q, %v", test.name, len(replies), closes, whole, err)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package edge
 import (
 	"errors"
 	"net"
+	"net/http"
 
 	"github.com/valyala/fasthttp"
 
@@ -24,22 +25,28 @@ var unreadableNames = [unreadables]string{"malformed", "head_too_large", "body_t
 
 // refuseRequest answers a request that fasthttp could not read.
 func (s *Server) refuseRequest(response *fasthttp.Response, err error) {
+	var refusal answer.Response
+	s.answerer.Refuse(s.countUnreadable(err), &refusal)
+	response.Reset()
+	writeResponse(response, &refusal)
+}
+
+// countUnreadable counts a request that could not be read, and returns its status.
+func (s *Server) countUnreadable(err error) (status int) {
 	status, why := fasthttp.StatusBadRequest, unreadableMalformed
 	var small *fasthttp.ErrSmallBuffer
+	var large *http.MaxBytesError
 	var network *net.OpError
 	switch {
 	case errors.As(err, &small):
 		status, why = fasthttp.StatusRequestHeaderFieldsTooLarge, unreadableHead
-	case errors.Is(err, fasthttp.ErrBodyTooLarge):
+	case errors.Is(err, fasthttp.ErrBodyTooLarge), errors.As(err, &large):
 		status, why = fasthttp.StatusRequestEntityTooLarge, unreadableBody
 	case errors.As(err, &network) && network.Timeout():
 		status, why = fasthttp.StatusRequestTimeout, unreadableTimeout
 	}
 	s.metrics.refused[why].Add(1)
-	var refusal answer.Response
-	s.answerer.Refuse(status, &refusal)
-	response.Reset()
-	writeResponse(response, &refusal)
+	return status
 }
 
 // headReceived configures how the rest of a request is read after its headers.

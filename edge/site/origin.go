@@ -26,7 +26,7 @@ const (
 	defaultTimeout = time.Minute      // for which an origin may be silent
 	connectTimeout = 10 * time.Second // for a connection with its handshake
 	idleTimeout    = 30 * time.Second // for which a connection is kept for the next request
-	maxIdle        = 256              // connections that are kept for each origin
+	maxIdle        = 256              // connections that are kept for each origin, by pool and by transport
 	maxAnswerHead  = 64 << 10         // bytes of an answer's status line and headers
 )
 
@@ -41,10 +41,11 @@ type origin struct {
 	// loopMark is what the requests for this site have in CDN-Loop (RFC 8586). One that arrives with it has been here.
 	loopMark string
 
-	dialer    *dial.Dialer
-	tls       *tls.Config // nil: plain
-	invalid   error       // why the settings cannot be used
-	transport *http.Transport
+	dial      func(ctx context.Context, network, address string) (net.Conn, error)
+	tls       *tls.Config     // nil: plain
+	invalid   error           // why the settings cannot be used
+	pool      pool            // for fetch
+	transport *http.Transport // for other requests
 
 	metrics *originMetrics
 	trouble atomic.Pointer[trouble] // nil: the last request got an answer
@@ -57,8 +58,11 @@ func (p *Proxy) newOrigin(site *answer.Site) *origin {
 		address:  &url.URL{Scheme: "http", Host: site.Domain},
 		timeout:  cmp.Or(time.Duration(site.Origin.GetTimeoutSeconds())*time.Second, defaultTimeout),
 		loopMark: "suodi-" + hex.EncodeToString(mark[:8]),
-		dialer:   dial.New(dial.Config{Allow: p.allows, Timeout: connectTimeout}),
+		dial:     dial.New(dial.Config{Allow: p.allows, Timeout: connectTimeout}).DialContext,
 		metrics:  p.metrics.of(site.Domain),
+	}
+	if p.config.Dial != nil {
+		o.dial = p.config.Dial
 	}
 	o.site.Store(site)
 	o.invalid = o.readSettings(site)
@@ -116,7 +120,7 @@ func (o *origin) connect(ctx context.Context) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	port := cmp.Or(o.address.Port(), o.address.Scheme)
-	conn, err := o.dialer.DialContext(ctx, "tcp", net.JoinHostPort(o.address.Hostname(), port))
+	conn, err := o.dial(ctx, "tcp", net.JoinHostPort(o.address.Hostname(), port))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnreachable, err)
 	}
@@ -134,8 +138,14 @@ func (o *origin) connect(ctx context.Context) (net.Conn, error) {
 
 // RoundTrip implements http.RoundTripper.
 func (o *origin) RoundTrip(request *http.Request) (*http.Response, error) {
+	if isFetch(request) {
+		return o.fetch(request)
+	}
 	return o.transport.RoundTrip(request)
 }
 
 // close closes the connections that are idle, and the others when they become so.
-func (o *origin) close() { o.transport.CloseIdleConnections() }
+func (o *origin) close() {
+	o.pool.close()
+	o.transport.CloseIdleConnections()
+}

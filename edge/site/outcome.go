@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"suodi/control/lib/dial"
+	"suodi/control/protocol/feed"
 	"suodi/edge/answer"
 )
 
@@ -136,7 +137,7 @@ func (p *Proxy) noteTrouble(o *origin, outcome *Outcome, failure error) {
 		reason = "it has a private address: add its network to the edge's private-origins setting"
 	}
 	now := time.Now()
-	o.trouble.Store(&trouble{text: "the origin of " + outcome.Domain + " fails: " + reason, at: now})
+	o.trouble.Store(&trouble{text: feed.OriginTrouble(outcome.Domain, reason), at: now})
 	last := o.warned.Load()
 	if now.UnixNano()-last >= int64(warnEvery) && o.warned.CompareAndSwap(last, now.UnixNano()) {
 		p.config.Logger.Warn("cannot pass a request to an origin",

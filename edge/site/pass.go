@@ -45,8 +45,10 @@ type transfer struct {
 	origin   *origin
 	writer   writer
 	watchdog watchdog
+	upload   *upload // nil: the request has no body
 	began    time.Time
 	isHTTP1  bool
+	isHTTP10 bool
 	outcome  Outcome
 	failure  error // nil: none so far
 }
@@ -58,12 +60,13 @@ func (p *Proxy) Pass(w http.ResponseWriter, r *http.Request, visit Visit) {
 	defer cancel(nil)
 	passage := &visit.Response().Passage
 	t := &transfer{
-		visit:   visit,
-		passage: passage,
-		origin:  p.originOf(passage.Site),
-		began:   time.Now(),
-		isHTTP1: r.ProtoMajor == 1,
-		outcome: outcomeOf(passage.Site, r),
+		visit:    visit,
+		passage:  passage,
+		origin:   p.originOf(passage.Site),
+		began:    time.Now(),
+		isHTTP1:  r.ProtoMajor == 1,
+		isHTTP10: !r.ProtoAtLeast(1, 1),
+		outcome:  outcomeOf(passage.Site, r),
 	}
 	t.writer = writer{ResponseWriter: w, transfer: t}
 	t.watchdog.start(w, cancel, t.origin.timeout, p.config.VisitorTimeout)
@@ -90,7 +93,6 @@ func (p *Proxy) stream(t *transfer, r *http.Request) {
 	if r.ContentLength != 0 {
 		// An origin may answer while it still reads. HTTP/2 always allows that, and has no such switch.
 		_ = http.NewResponseController(t.writer.ResponseWriter).EnableFullDuplex()
-		t.writer.isUploading.Store(true)
 	}
 	proxy := httputil.ReverseProxy{
 		Rewrite:        t.rewrite,
@@ -157,29 +159,14 @@ func (t *transfer) end(ctx context.Context, isAborted bool) {
 	if !t.writer.isSent && !errors.Is(t.failure, errReplaced) {
 		t.outcome.Status = status
 	}
+	if t.endsConnection() {
+		t.upload.abandon(t.writer.ResponseWriter)
+	}
 	t.visit.End(t.outcome.Status, t.writer.isSent)
 }
 
-// visitorBody is the body of a request.
-type visitorBody struct {
-	io.ReadCloser
-	transfer *transfer
-}
-
-// Read implements io.Reader. It may be called after the transfer has ended.
-func (b *visitorBody) Read(p []byte) (int, error) {
-	watchdog := &b.transfer.watchdog
-	watchdog.awaitVisitor()
-	n, err := b.ReadCloser.Read(p)
-	watchdog.awaitOrigin()
-	switch {
-	case errors.Is(err, io.EOF):
-		b.transfer.writer.isUploading.Store(false)
-	case err != nil:
-		watchdog.cancel(errBadBody)
-	}
-	return n, err
-}
+// endsConnection reports whether the request's body is not read to its end, and its rest could be taken for a request.
+func (t *transfer) endsConnection() bool { return t.isHTTP1 && t.upload.isUnfinished() }
 
 // originBody is the body of an answer.
 type originBody struct {

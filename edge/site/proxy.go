@@ -2,8 +2,10 @@ package site
 
 import (
 	"cmp"
+	"context"
 	"log"
 	"log/slog"
+	"net"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -30,6 +32,8 @@ type Config struct {
 	VisitorTimeout time.Duration
 	// Report is told the outcome of every passed request, and must not wait; default none.
 	Report func(*Outcome)
+	// Dial replaces the network, and with it the check of addresses; nil outside of tests.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
 	Logger *slog.Logger // nil discards
 }

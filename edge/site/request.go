@@ -21,7 +21,8 @@ func (t *transfer) rewrite(r *httputil.ProxyRequest) {
 	out.Host = t.passage.Host
 	out.Trailer = nil // a proxy in front checks only headers
 	if out.Body != nil {
-		out.Body = &visitorBody{ReadCloser: out.Body, transfer: t}
+		t.upload = &upload{ReadCloser: out.Body, watchdog: &t.watchdog}
+		out.Body = t.upload
 	}
 	for name := range out.Header {
 		if isOurs(name) {
@@ -64,7 +65,8 @@ func isOurs(name string) bool {
 
 // hasLooped reports whether a request has been passed for this site before.
 func (o *origin) hasLooped(header http.Header) bool {
-	return slices.ContainsFunc(header[headerLoop], func(marks string) bool { return strings.Contains(marks, o.loopMark) })
+	hasMark := func(marks string) bool { return strings.Contains(marks, o.loopMark) }
+	return slices.ContainsFunc(header[headerLoop], hasMark)
 }
 
 // targetAt returns the URL at an origin that net/http writes as the request target that the visitor sent.

@@ -5,15 +5,13 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"sync/atomic"
 )
 
 // writer sends an origin's answer to the visitor.
 type writer struct {
 	http.ResponseWriter
-	transfer    *transfer
-	isSent      bool        // the final status has been written
-	isUploading atomic.Bool // the request has a body that has not been read to its end
+	transfer *transfer
+	isSent   bool // the final status has been written
 }
 
 // Unwrap lets an http.ResponseController flush.
@@ -21,14 +19,16 @@ func (w *writer) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // WriteHeader sets headers when the final status is written, since ReverseProxy clears them after each 1xx.
 func (w *writer) WriteHeader(status int) {
+	if status < http.StatusOK && w.transfer.isHTTP10 { // it would take that for the answer
+		return
+	}
 	if status >= http.StatusOK {
 		w.isSent = true
 		header := w.Header()
 		if header["Content-Type"] == nil {
 			header["Content-Type"] = nil // net/http would guess one
 		}
-		// Nobody knows how much of an upload the origin is going to read, and its rest must not be taken for a request.
-		if w.transfer.visit.IsLast() || w.isUploading.Load() && w.transfer.isHTTP1 {
+		if w.transfer.visit.IsLast() || w.transfer.endsConnection() {
 			header.Set("Connection", "close")
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -71,6 +73,52 @@ func ignoreEnd(err error) error {
 		return nil
 	}
 	return err
+}
+
+// Nothing is lost or out of order when a connection leaves its loop while both sides are sending. It stays admitted
+// until it is closed, also after the loops have ended.
+func TestClusterDetach(t *testing.T) {
+	const lines = 3000
+	loops, err := ring.Open(1)
+	check(t, err)
+	tcp, err := wire.Listen(t.Context(), "127.0.0.1:0")
+	check(t, err)
+	var left atomic.Int64
+	l, err := loops.Listen(tcp, &ring.Service{
+		Admit:        func(net.Addr) ([]byte, bool) { return nil, true },
+		Leave:        func(net.Addr) { left.Add(1) },
+		Answerer:     func(int) ring.Answerer { return repeater{} },
+		FirstTimeout: time.Hour, IdleTimeout: time.Hour, WriteTimeout: time.Hour,
+	})
+	check(t, err)
+	client, err := net.Dial("tcp", l.Addr().String())
+	check(t, err)
+	defer func() { _ = client.Close() }()
+	var sent, want bytes.Buffer
+	for i := range lines {
+		sent.WriteString(request(i))
+		want.WriteString(strings.Repeat(request(i), repeated))
+	}
+	var got []byte
+	var talking sync.WaitGroup
+	talking.Go(func() {
+		_, _ = client.Write(sent.Bytes()) // what is answered tells whether it has arrived
+		_ = client.(*net.TCPConn).CloseWrite()
+	})
+	talking.Go(func() { got, _ = io.ReadAll(client) })
+
+	conn, err := l.Accept()
+	check(t, err)
+	check(t, conn.(interface{ Detach() error }).Detach())
+	check(t, loops.Close())
+	if left.Load() != 0 {
+		t.Error("the connection has left while it is open")
+	}
+	check(t, repeater{}.serve(conn.(ring.Handed)))
+	talking.Wait()
+	if !bytes.Equal(got, want.Bytes()) || left.Load() != 1 {
+		t.Errorf("%d bytes of %d are answered, and it has left %d times", len(got), want.Len(), left.Load())
+	}
 }
 
 // flooder leaves nothing to a goroutine.
