@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -44,6 +45,9 @@ type Scenario struct {
 	Resume float64
 	// Connections at most at a time; default 64.
 	Connections int
+	// Page is the size in bytes of an origin's page that is asked for in place of links; 0: none. Only servers that
+	// pass requests take part.
+	Page int
 }
 
 // Scenarios returns all scenarios, the most important first: visitors open a short link
@@ -55,6 +59,8 @@ func Scenarios() []Scenario {
 		{ID: "fresh", Name: "a new plain connection per visit", Fresh: true},
 		{ID: "kept", Name: "64 kept plain connections"},
 		{ID: "kept-512", Name: "512 kept plain connections", Connections: 512},
+		{ID: "pass-2k", Name: "a page of 2 KB from an origin, on 64 kept plain connections", Page: 2 << 10},
+		{ID: "pass-5m", Name: "a file of 5 MB from an origin, on 8 kept plain connections", Page: 5 << 20, Connections: 8},
 	}
 }
 
@@ -91,19 +97,61 @@ func Peers(ctx context.Context, config PeersConfig, out *report.Report) error {
 	if config.Dir == "" {
 		return errors.New("directory: not set")
 	}
-	p := &peers{config: config, report: out}
+	if config.Cores == nil {
+		out.Warn("servers and generator were not pinned to separate cores, so they compete for processor time")
+	}
+	// Redirects are measured on a domain without an origin, so the two kinds of scenarios have their own processes.
+	redirects, passes := config, config
+	redirects.Scenarios = slices.DeleteFunc(slices.Clone(config.Scenarios), func(s Scenario) bool { return s.Page > 0 })
+	passes.Scenarios = slices.DeleteFunc(slices.Clone(config.Scenarios), func(s Scenario) bool { return s.Page == 0 })
+	if len(redirects.Scenarios) > 0 {
+		if err := (&peers{config: redirects, report: out}).compare(ctx); err != nil {
+			return err
+		}
+	}
+	if len(passes.Scenarios) == 0 {
+		return nil
+	}
+	return comparePassing(ctx, passes, out)
+}
+
+// comparePassing compares the servers that pass requests, in front of one origin.
+func comparePassing(ctx context.Context, config PeersConfig, out *report.Report) (err error) {
+	origin, err := peer.StartOrigin(pageSizes(config.Scenarios)...)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, origin.Close()) }()
+	config.Servers = slices.DeleteFunc(slices.Clone(config.Servers), func(s peer.Server) bool { return !s.Passes })
+	config.Dir = filepath.Join(config.Dir, "passing")
+	if err := os.MkdirAll(config.Dir, 0o700); err != nil {
+		return err
+	}
+	return (&peers{config: config, report: out, origin: origin.Address()}).compare(ctx)
+}
+
+// pageSizes returns the sizes of the pages that scenarios need from an origin.
+func pageSizes(scenarios []Scenario) (sizes []int) {
+	for _, scenario := range scenarios {
+		if scenario.Page > 0 {
+			sizes = append(sizes, scenario.Page)
+		}
+	}
+	return sizes
+}
+
+// compare starts the servers, measures all scenarios and stops them.
+func (p *peers) compare(ctx context.Context) error {
 	defer p.close()
 	if err := p.start(ctx); err != nil {
 		return err
 	}
-	if config.Cores != nil {
-		if err := peer.PinSelf(config.Cores[1]); err != nil {
+	if p.config.Cores != nil {
+		if err := peer.PinSelf(p.config.Cores[1]); err != nil {
 			return err
 		}
-	} else {
-		out.Warn("servers and generator were not pinned to separate cores, so they compete for processor time")
 	}
-	for _, scenario := range config.Scenarios {
+	for _, scenario := range p.config.Scenarios {
 		if err := p.measure(ctx, scenario); err != nil {
 			return err
 		}
@@ -116,12 +164,13 @@ type peers struct {
 	config  PeersConfig
 	report  *report.Report
 	admin   string // an edge's admin address, for profiles; "": the edge chooses
+	origin  string // address of the servers' origin; "": they have none
 	running []*peer.Process
 }
 
 // start starts every installed server.
 func (p *peers) start(ctx context.Context) error {
-	setup := peer.Setup{Links: p.config.Links, Admin: p.admin}
+	setup := peer.Setup{Links: p.config.Links, Admin: p.admin, Origin: p.origin}
 	if err := setup.MakeCertificate(p.config.Dir); err != nil {
 		return err
 	}
@@ -165,7 +214,10 @@ func (p *peers) start(ctx context.Context) error {
 }
 
 func (p *peers) missing(name, reason, wayOut string) {
-	p.report.Missing = append(p.report.Missing, report.Missing{Name: name, Reason: reason, WayOut: wayOut})
+	missing := report.Missing{Name: name, Reason: reason, WayOut: wayOut}
+	if !slices.Contains(p.report.Missing, missing) {
+		p.report.Missing = append(p.report.Missing, missing)
+	}
 }
 
 // nameOf describes the load of a scenario.
@@ -234,12 +286,17 @@ func (p *peers) round(ctx context.Context, scenario Scenario, process *peer.Proc
 		location = ""
 	}
 	links, err := load.MadeLinks(process.Setup.Links, location, p.config.Popularity)
+	status := http.StatusFound
+	if scenario.Page > 0 {
+		links, err = load.OneLink(peer.PagePath(scenario.Page), "")
+		status = http.StatusOK
+	}
 	if err != nil {
 		return nil, err
 	}
 	config := load.Config{
 		Address: process.Setup.Plain, Host: peer.Host, Fresh: scenario.Fresh, Connections: scenario.Connections, Links: links, Seed: seed,
-		Duration: p.config.Duration, Rate: p.config.Rate, Statuses: []int{302}, Progress: p.config.Progress,
+		Duration: p.config.Duration, Rate: p.config.Rate, Statuses: []int{status}, Progress: p.config.Progress,
 	}
 	if scenario.TLS {
 		config.Address, config.TLS = process.Setup.Secure, &load.TLS{Resume: scenario.Resume}

@@ -44,6 +44,14 @@ func Profile(ctx context.Context, config ProfileConfig) (profile []byte, err err
 	if err := peer.FreeAddresses(&p.admin); err != nil {
 		return nil, err
 	}
+	if sizes := pageSizes(p.config.Scenarios); len(sizes) > 0 {
+		origin, startErr := peer.StartOrigin(sizes...)
+		if startErr != nil {
+			return nil, startErr
+		}
+		defer func() { err = errors.Join(err, origin.Close()) }()
+		p.origin = origin.Address()
+	}
 	defer p.close()
 	if err := p.start(ctx); err != nil {
 		return nil, err

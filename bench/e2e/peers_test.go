@@ -40,9 +40,9 @@ func TestClusterPeers(t *testing.T) {
 		}
 	}
 	for i, scenario := range bench.Scenarios() {
-		want := []string{"fasthttp"}
+		var want []string
 		for _, s := range servers {
-			if _, err := s.Find(); err == nil && s.Name != "none" && s.Name != "fasthttp" {
+			if _, err := s.Find(); err == nil && s.Name != "none" && (s.Passes || scenario.Page == 0) {
 				want = append(want, s.Name)
 			}
 		}

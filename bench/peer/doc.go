@@ -15,4 +15,7 @@
 //   - workerd: a script that looks the path up in a Map, determines the app from the user
 //     agent and compares it with the link's guard set.
 //   - fasthttp: always the same Location.
+//
+// With an origin, suodi and nginx have the same links and pass all other requests, nginx by proxy_pass on kept
+// connections.
 package peer

@@ -20,18 +20,23 @@ var filled = link.Revision{Epoch: 1, Index: 1}
 
 // Fill writes an edge's table with Host as its only domain and count links on it, each with
 // Guard in its guard set.
-func Fill(dir string, count uint64) (err error) {
+func Fill(dir string, count uint64) error { return fill(dir, count, nil) }
+
+// fill is Fill for a domain with an origin, which may be nil.
+func fill(dir string, count uint64, origin *feedpb.Origin) (err error) {
 	t, err := table.Open(table.Config{Dir: dir})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, t.Close()) }()
-	return FillTable(t, count)
+	return fillTable(t, count, origin)
 }
 
 // FillTable does the same as Fill in an open table.
-func FillTable(t *table.Table, count uint64) error {
-	domain, err := proto.Marshal(&feedpb.Domain{Name: Host, BaseUrl: "https://" + Host, Default: true})
+func FillTable(t *table.Table, count uint64) error { return fillTable(t, count, nil) }
+
+func fillTable(t *table.Table, count uint64, origin *feedpb.Origin) error {
+	domain, err := proto.Marshal(&feedpb.Domain{Name: Host, BaseUrl: "https://" + Host, Default: true, Origin: origin})
 	if err != nil {
 		return err
 	}

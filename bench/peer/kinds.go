@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"suodi/control/protocol/feed/feedpb"
 )
 
 // write writes a file into the server's folder.
@@ -32,17 +34,29 @@ func (s Setup) writeLinks(name, format string) (err error) {
 	return errors.Join(err, w.Flush())
 }
 
+// nginxPasses sends the origin the headers that an edge does, and keeps large answers off the disk.
+const nginxPasses = `if ($to != "") { return 302 $to; }
+			proxy_pass http://site; proxy_http_version 1.1; proxy_max_temp_file_size 0;
+			proxy_set_header Connection ""; proxy_set_header Host $host; proxy_set_header X-Forwarded-Host $host;
+			proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Real-IP $remote_addr;
+			proxy_set_header X-Forwarded-Proto $scheme;`
+
 // nginx is configured only for redirects. Smaller buffers, postpone_output 0 and no lingering
 // close were tried: it then answers a third fewer visits.
 func nginx() Server {
 	return Server{
-		Name: "nginx", WayOut: "apt-get install nginx-light", find: inPath("nginx", "/usr/sbin/nginx"),
+		Name: "nginx", Passes: true, WayOut: "apt-get install nginx-light", find: inPath("nginx", "/usr/sbin/nginx"),
 		prepare: func(s Setup) ([]string, error) {
 			secure := ""
 			if s.Secure != "" {
 				secure = fmt.Sprintf(`listen %s ssl backlog=4096;
 		ssl_certificate %s; ssl_certificate_key %s;
 		ssl_protocols TLSv1.3; ssl_ecdh_curve X25519; ssl_session_tickets on; ssl_session_cache shared:s:16m;`, s.Secure, s.Chain, s.Key)
+			}
+			upstream, answer := "", `if ($to = "") { return 404; } return 302 $to;`
+			if s.Origin != "" {
+				upstream = "upstream site { server " + s.Origin + "; keepalive 256; keepalive_requests 1000000000; }"
+				answer = nginxPasses
 			}
 			config := fmt.Sprintf(`daemon off; master_process off; worker_processes 1; pid %[1]s/nginx.pid; error_log stderr crit;
 worker_rlimit_nofile 65536;
@@ -52,17 +66,17 @@ http {
 	client_body_temp_path %[1]s/body; proxy_temp_path %[1]s/proxy; fastcgi_temp_path %[1]s/fastcgi; uwsgi_temp_path %[1]s/uwsgi; scgi_temp_path %[1]s/scgi;
 	map_hash_max_size %[2]d; map_hash_bucket_size 256;
 	map $uri $to { include %[1]s/links.map; }
+	%[6]s
 	server {
 		listen %[3]s backlog=4096;
 		%[4]s
 		server_name %[5]s;
 		location / {
-			if ($to = "") { return 404; }
-			return 302 $to;
+			%[7]s
 		}
 	}
 }
-`, s.Dir, max(2048, 2*s.Links), s.Plain, secure, Host)
+`, s.Dir, max(2048, 2*s.Links), s.Plain, secure, Host, upstream, answer)
 			err := errors.Join(s.write("nginx.conf", config), s.writeLinks("links.map", "%s \"%s\";\n"))
 			return []string{"-p", s.Dir, "-e", "stderr", "-c", filepath.Join(s.Dir, "nginx.conf")}, err
 		},
@@ -229,7 +243,7 @@ func Uncounted(self string) Server {
 
 func suodi(self string) Server {
 	return Server{
-		Name: "suodi", WayOut: "make build",
+		Name: "suodi", Passes: true, WayOut: "make build",
 		find: func() (string, error) {
 			beside := filepath.Join(filepath.Dir(self), "suodi-edge")
 			if _, err := os.Stat(beside); !errors.Is(err, fs.ErrNotExist) {
@@ -250,7 +264,12 @@ func suodi(self string) Server {
 			if s.Upstream != "" {
 				return args, nil
 			}
-			return args, Fill(filepath.Join(data, "table"), s.Links)
+			var origin *feedpb.Origin
+			if s.Origin != "" {
+				origin = &feedpb.Origin{Url: "http://" + s.Origin}
+				args = append(args, "--private-origins", "127.0.0.1")
+			}
+			return args, fill(filepath.Join(data, "table"), s.Links, origin)
 		},
 	}
 }

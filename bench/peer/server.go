@@ -28,6 +28,7 @@ type Setup struct {
 	// Upstream is the feed from which an edge gets its links, with destinations as ready
 	// checks them; "": its table is filled.
 	Upstream string
+	Origin   string // host and port of the server that gets what is not a link; "": that is not found
 	Links    uint64 // number of links, with load.AppendSlug's slugs
 	Cert     string // file: certificate chain and key in PEM
 	Key      string // file: only the key
@@ -42,6 +43,8 @@ type Server struct {
 	Most uint64
 	// Constant says that it answers every visit with the same Location.
 	Constant bool
+	// Passes says that it can be set up with an origin.
+	Passes bool
 	// WayOut says how to install it.
 	WayOut string
 	// Note is a remark for reports.

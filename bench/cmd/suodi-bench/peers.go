@@ -34,6 +34,8 @@ puts the same load on each in turn, in several rounds of each scenario:
   fresh     a new plain connection per visit
   kept      64 plain keep-alive connections
   kept-512  512 plain keep-alive connections
+  pass-2k   a page of 2 KB that is passed from an origin: only suodi and nginx
+  pass-5m   the same with a file of 5 MB
 
 With --rate, the loops are open, so that latencies can be compared: visits begin at
 that rate, whether or not earlier ones have finished.
