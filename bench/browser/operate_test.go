@@ -221,6 +221,7 @@ func operate(t *testing.T, _ *system, p *page) {
 	p.sees("an A record|一条 A 记录")
 	p.holds("domain-" + p.name)
 	p.press("Cancel|取消")
+	frontSite(p)
 	// The check of a plain HTTP address sends no requests.
 	p.press("Check|检查")
 	p.sees("Avoid being blocked|防封清单")
@@ -255,4 +256,32 @@ func operate(t *testing.T, _ *system, p *page) {
 	p.misses("Settings|设置")
 	p.goTo("/rules")
 	p.sees("This token is not allowed to do that|这个令牌没有这项权限")
+}
+
+// frontSite gives the only domain an origin and a header, after two mistakes, and takes them away again.
+func frontSite(p *page) {
+	const (
+		change  = "Edit 127.0.0.1|修改 127.0.0.1"
+		origin  = "Origin|源站"
+		headers = "Headers for all answers|所有响应都带的响应头"
+	)
+	p.press(change)
+	p.press("In front of a website|放在网站前面")
+	p.fill(origin, "https://127.0.0.1:1")
+	p.fill(headers, "DENY")
+	p.press("Save|保存")
+	p.sees("has no colon|没有冒号")
+	p.fill(headers, "Content-Length: 5")
+	p.press("Save|保存")
+	p.sees("frames or describes|只能描述单个响应")
+	p.holds("site-" + p.name)
+	p.fill(headers, "X-Frame-Options: DENY")
+	p.press("Save|保存")
+	p.sees("In front of https://127.0.0.1:1|源站 https://127.0.0.1:1")
+	p.press(change)
+	p.await("the header", `[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`)
+	p.fill(origin, " ")
+	p.fill(headers, " ")
+	p.press("Save|保存")
+	p.await("the origin is gone", `!document.querySelector('dialog[open]') && !document.body.innerText.includes('127.0.0.1:1\n')`)
 }

@@ -15,7 +15,7 @@
 	const looks = { ok: 'live', lacking: 'broken', advice: 'soon', skipped: 'paused' } as const;
 	const wechat = /^MP_verify_\w+\.txt$/;
 	/** The checks that platforms care about come first. */
-	const order = ['dns', 'certificate', 'footer', 'wechat', 'destinations'];
+	const order = ['dns', 'certificate', 'origin', 'footer', 'wechat', 'destinations'];
 
 	let checks: Schemas['DomainCheck'][] | undefined = $state.raw();
 	let error: unknown = $state.raw();

@@ -14,6 +14,8 @@
 	import { common } from '../../text/common';
 	import { ownZone, zoneHint, zoneName, zoneOf, zones } from '../../text/zone';
 	import { itemWords } from '../../text/itemWords';
+	import SiteFields from './SiteFields.svelte';
+	import { siteFieldsOf, siteFormOf, wrongHeaderLine } from './site';
 	import { settingsWords as w } from './words';
 
 	/** Edits a domain; null: adds one. */
@@ -35,6 +37,8 @@
 	let main = $state(was?.default ?? false);
 	let look = $state(was ? (was.check_destinations ?? false) : true);
 	let guests = $state(!!was?.guest_url);
+	let site = $state(siteFormOf(was));
+	let wrongHeader: string | undefined = $state();
 	let wrongZone = $state(false);
 	let busy = $state(false);
 	let error: unknown = $state.raw();
@@ -51,13 +55,14 @@
 	async function save() {
 		const known = was?.time_zone && zone === zoneName(was.time_zone) ? was.time_zone : zoneOf(zone); // the list may lack one that was set elsewhere
 		wrongZone = zone.trim() !== '' && !known;
-		if (wrongZone) {
+		wrongHeader = wrongHeaderLine(site.headers);
+		if (wrongZone || wrongHeader) {
 			void toWrong();
 			return;
 		}
 		busy = true;
 		const { name: _, revision: __, ...rest } = was ?? { name: '', revision: '' };
-		const body = { ...rest, default: main, check_destinations: look, fold_case: fold };
+		const body = { ...rest, ...siteFieldsOf(site), default: main, check_destinations: look, fold_case: fold };
 		delete body.time_zone;
 		if (known) {
 			body.time_zone = known;
@@ -94,8 +99,8 @@
 	<Draft
 		name="domain {was?.name ?? ''}"
 		bind:values={
-			() => ({ name, fields, zone, fold, main, look, guests }),
-			(draft) => ({ name, fields, zone, fold, main, look, guests } = draft)
+			() => ({ name, fields, zone, fold, main, look, guests, site }),
+			(draft) => ({ name, fields, zone, fold, main, look, guests, site } = draft)
 		}
 	/>
 	{#if !was}
@@ -135,13 +140,13 @@
 		<Field
 			label={w().domains.missing}
 			bind:value={fields.not_found_url}
-			help={w().domains.empty}
+			help={site.origin.trim() ? w().domains.missingOnSite : w().domains.empty}
 			error={fieldError(error, 'not_found_url')}
 		/>
 		<Field
 			label={w().domains.root}
 			bind:value={fields.root_url}
-			help={w().domains.empty}
+			help={site.origin.trim() ? w().domains.rootOnSite : w().domains.empty}
 			error={fieldError(error, 'root_url')}
 		/>
 	</div>
@@ -164,6 +169,7 @@
 			/>{w().domains.guestsAtRoot(host)}
 		</label>
 	{/if}
+	<SiteFields bind:site bind:wrongHeader {error} />
 	{#if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#snippet actions()}
 		<Button onclick={() => (open = false)}>{common().cancel}</Button>

@@ -48,6 +48,7 @@
 			<p class="second">
 				{host(domain)} · {zoneName(domain.time_zone)}{domain.page_name ? ` · ${domain.page_name}` : ''}
 			</p>
+			{#if domain.origin}<p class="second">{w().domains.origin(domain.origin)}</p>{/if}
 		</div>
 		<Button
 			kind="bare"

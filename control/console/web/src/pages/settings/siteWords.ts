@@ -1,0 +1,36 @@
+import { words } from '../../text/language.svelte';
+
+export const siteWords = words({
+	en: {
+		title: 'In front of a website',
+		origin: 'Origin',
+		originHelp: 'The site’s own server. It gets every request that no link or rule answers.',
+		name: 'Name in the origin’s certificate',
+		nameHelp: 'Leave empty if it is the origin’s host.',
+		ca: 'Authority of the origin’s certificate',
+		caHelp: 'Paste its certificate, from BEGIN CERTIFICATE on. Leave empty for a public authority.',
+		seconds: 'Seconds to wait for the origin',
+		habits: 'Also find links with +, a slash or stray characters after them',
+		headers: 'Headers for all answers',
+		headersHelp: 'One on each line, such as Strict-Transport-Security: max-age=31536000',
+		noColon: (line: string) => `“${line}” has no colon. Write it as Name: value.`,
+		twice: (line: string) => `“${line}” repeats a name. Write its values on one line, separated by commas.`,
+		manual: 'Sites in the manual',
+	},
+	zh: {
+		title: '放在网站前面',
+		origin: '源站',
+		originHelp: '网站自己的服务器。短链和规则不处理的请求都转给它。',
+		name: '源站证书上的域名',
+		nameHelp: '和源站的主机名相同就不用填。',
+		ca: '源站证书的颁发机构',
+		caHelp: '粘贴它的证书，从 BEGIN CERTIFICATE 那一行开始。公共机构颁发的不用填。',
+		seconds: '等待源站的秒数',
+		habits: '短链后面多了 +、斜杠或别的字符也能打开',
+		headers: '所有响应都带的响应头',
+		headersHelp: '每行一个，如 Strict-Transport-Security: max-age=31536000',
+		noColon: (line: string) => `“${line}”没有冒号，请写成“名称: 值”。`,
+		twice: (line: string) => `“${line}”的名称重复了，请把它的值写在一行里，用逗号分隔。`,
+		manual: '手册里的说明（英文）',
+	},
+});
