@@ -58,6 +58,8 @@ func openWith(t testing.TB, config api.Config) *node {
 	switch backend := config.Backend.(type) {
 	case *late:
 		backend.Backend = cluster
+	case *withEdges:
+		backend.Backend = cluster
 	case *stored:
 		backend.Backend = cluster
 	default:

@@ -1079,7 +1079,8 @@ type Domain struct {
 type DomainCheck struct {
 	// What was found, and what to do about it.
 	Detail string `json:"detail"`
-	// What was checked: dns, certificate, page_name, footer, root or not_found.
+	// What was checked: dns, certificate, origin, headers, page_name, footer, root or
+	// not_found.
 	Name string `json:"name"`
 	// ok, lacking (visitors will notice), advice or skipped.
 	Result string `json:"result"`

@@ -150,6 +150,11 @@ func TestRequiredVersion(t *testing.T) {
 	if needs := state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{long}}); needs != 4 {
 		t.Errorf("a platform with nine tokens needs version %d; want 4", needs)
 	}
+	for _, site := range []*statepb.Domain{{Origin: &feedpb.Origin{}}, {Headers: []*feedpb.Header{{}}}} {
+		if needs := state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{domainOf(site)}}); needs != 8 {
+			t.Errorf("the domain %v needs version %d; want 8", site, needs)
+		}
+	}
 	raise := &statepb.Operation{Operation: &statepb.Operation_RaiseClusterVersion{RaiseClusterVersion: &statepb.RaiseClusterVersion{Version: 4}}}
 	if needs := state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{raise, long}}); needs != 1 {
 		t.Errorf("an operation after raising to its version in the same command needs version %d; want 1", needs)

@@ -125,6 +125,9 @@ func (c *connection) readHead(request *http.Request) (*http.Response, error) {
 			return response, err
 		}
 		trace := httptrace.ContextClientTrace(request.Context())
+		if trace == nil || trace.Got1xxResponse == nil {
+			continue
+		}
 		if err := trace.Got1xxResponse(response.StatusCode, textproto.MIMEHeader(response.Header)); err != nil {
 			return nil, err
 		}

@@ -27,6 +27,9 @@ func (Patch[Fields]) Schema(r huma.Registry) *huma.Schema {
 		some := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: false, Properties: map[string]*huma.Schema{}}
 		for field, schema := range r.SchemaFromRef(whole.Ref).Properties {
 			some.Properties[field] = OrNull(schema)
+			if member, isMap := schema.AdditionalProperties.(*huma.Schema); isMap { // null removes a member
+				some.Properties[field].AdditionalProperties = OrNull(member)
+			}
 		}
 		some.PrecomputeMessages()
 		r.Map()[name] = some

@@ -19,7 +19,21 @@ func (a *applying) differences(d *declared, is map[string]any) (list []differenc
 			list = append(list, found)
 		}
 	}
+	if d.kind.name == "domain" && equal(d.fields["headers"], is["headers"]) {
+		list = append(list, undeclaredHeaders(d.fields["headers"], is["headers"])...)
+	}
 	return list
+}
+
+// undeclaredHeaders returns the difference that a domain has more headers than those that are declared for it. Of other
+// objects only the declared members count, but a header that is taken out of a file must go.
+func undeclaredHeaders(declared, is any) []difference {
+	wanted, isDeclared := declared.(map[string]any)
+	has, _ := is.(map[string]any)
+	if !isDeclared || len(has) <= len(wanted) {
+		return nil
+	}
+	return []difference{{Field: "headers", Is: is, Wanted: declared}}
 }
 
 // stored returns the fields of a declared link or template as they would be stored; nil for

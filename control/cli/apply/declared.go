@@ -282,6 +282,8 @@ func readThing(k kind, node *yaml.Node, standard defaults) (*declared, error) {
 		types = linkTypes
 	case "template":
 		types["fields"] = reflect.TypeFor[link.Link]()
+	case "domain":
+		types["headers"] = reflect.TypeFor[map[string]string]()
 	case "blocklist", "list":
 		types["entries"] = reflect.TypeFor[[]string]()
 	}

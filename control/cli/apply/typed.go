@@ -122,10 +122,25 @@ func (y typing) value(name string, node *yaml.Node, t reflect.Type, decoded any)
 		}
 		return list, nil
 	}
-	if fields, ok := decoded.(map[string]any); ok && t != nil && t.Kind() == reflect.Struct {
-		return fields, y.overlay(node, fieldTypes(t), fields)
+	if fields, ok := decoded.(map[string]any); ok && t != nil {
+		return fields, y.members(node, t, fields)
 	}
 	return decoded, nil
+}
+
+// members converts the members of a struct, or of a map of texts, to their types.
+func (y typing) members(node *yaml.Node, t reflect.Type, fields map[string]any) error {
+	switch {
+	case t.Kind() == reflect.Struct:
+		return y.overlay(node, fieldTypes(t), fields)
+	case t == reflect.TypeFor[map[string]string]():
+		types := map[string]reflect.Type{}
+		for name := range fields {
+			types[name] = t.Elem()
+		}
+		return y.overlay(node, types, fields)
+	}
+	return nil
 }
 
 func (y typing) scalar(name string, node *yaml.Node, t reflect.Type, decoded any) (any, error) {

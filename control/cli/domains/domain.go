@@ -148,7 +148,7 @@ func setCommand(c *command.Line) *cobra.Command {
 		Example: `  suodi domain set go.example.com --page-name Example --footer 'ICP备12345678号' --footer-url https://beian.miit.gov.cn/
   suodi domain set go.example.com --fold-case --slug-length 6 --reserve admin,login --time-zone Asia/Shanghai
   suodi domain set go.example.com --robots-txt robots.txt
-  suodi domain set shop.example.com --origin http://10.0.0.5:8080 --header 'Strict-Transport-Security: max-age=31536000'`,
+  suodi domain set shop.example.com --origin http://10.0.0.5:8080 --header 'X-Frame-Options: DENY'`,
 		ValidArgsFunction: c.CompleteDomains,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fields := map[string]any{}

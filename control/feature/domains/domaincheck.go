@@ -3,16 +3,18 @@ package domains
 import (
 	"context"
 	"net/netip"
+	"strings"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/domains/certstatus"
 	"suodi/control/feature/domains/domaincheck"
+	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 )
 
 // domainCheck is the result of one check of a domain.
 type domainCheck struct {
-	Name   string `json:"name" doc:"What was checked: dns, certificate, page_name, footer, root or not_found."`
+	Name   string `json:"name" doc:"What was checked: dns, certificate, origin, headers, page_name, footer, root or not_found."`
 	Result string `json:"result" doc:"ok, lacking (visitors will notice), advice or skipped."`
 	Detail string `json:"detail" doc:"What was found, and what to do about it."`
 }
@@ -39,6 +41,7 @@ func (s *Service) checkDomain(ctx context.Context, in *DomainPath) (*checkDomain
 	}
 	addresses, dns := domaincheck.DNS(ctx, link.Domain(domain.Name))
 	findings := []domaincheck.Finding{dns, s.checkCertificate(ctx, domain, addresses)}
+	findings = append(findings, s.checkSite(domain)...)
 	findings = append(findings, checkPages(domain)...)
 	out := &checkDomainOutput{}
 	out.Body.Domain = domain.Name
@@ -70,6 +73,29 @@ func (s *Service) checkCertificate(ctx context.Context, domain domainBody, addre
 	return finding
 }
 
+// checkSite says whether the edges serve a domain's origin and headers. Only they can know whether they reach it, and
+// each reports that while it is the worst of its troubles.
+func (s *Service) checkSite(domain domainBody) []domaincheck.Finding {
+	finding := passed("origin", "no edge reports a failed request to "+domain.Origin)
+	switch {
+	case domain.Origin != "":
+	case len(domain.Headers) > 0:
+		finding = passed("headers", "all connected edges send them")
+	default:
+		return nil
+	}
+	trouble := s.edgesTooOld()
+	for _, edge := range s.Backend.Edges() {
+		if trouble == "" && strings.HasPrefix(edge.LastError, feed.OriginTrouble(domain.Name, "")) {
+			trouble = edge.ID + ": " + edge.LastError
+		}
+	}
+	if trouble != "" {
+		finding.Result, finding.Detail = domaincheck.Lacking, trouble
+	}
+	return []domaincheck.Finding{finding}
+}
+
 // checkPages says what visitors see on a domain's own pages.
 func checkPages(domain domainBody) []domaincheck.Finding {
 	name := advice("page_name", "pages show the name "+domain.Name+"; set page_name to a name that visitors know")
@@ -82,12 +108,18 @@ func checkPages(domain domainBody) []domaincheck.Finding {
 		footer = passed("footer", domain.FooterText)
 	}
 	root := advice("root", "visitors to the bare domain get a plain page; to redirect them, set root_url")
+	if domain.Origin != "" {
+		root = passed("root", "visitors to the bare domain get the origin's page")
+	}
 	if domain.RootURL != "" {
 		root = passed("root", "visitors to the bare domain go to "+domain.RootURL)
 	}
 	notFound := passed("not_found", "visitors to unknown links get a page saying that the link does not exist")
 	if domain.NotFoundURL != "" {
 		notFound.Detail = "visitors to unknown links go to " + domain.NotFoundURL
+	}
+	if domain.Origin != "" {
+		notFound.Detail = "visitors to unknown addresses get the origin's answer"
 	}
 	return []domaincheck.Finding{name, footer, root, notFound}
 }
