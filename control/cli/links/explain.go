@@ -154,13 +154,17 @@ func printExplanation(c *command.Line, e *client.Explanation, target string) err
 	if len(e.Platforms) > 0 {
 		visitor = strings.TrimSpace(visitor + " (" + strings.Join(e.Platforms, ", ") + ")")
 	}
+	answer := fmt.Sprintf("%s, status %d", e.Answer, e.Status)
+	if e.Answer == "passed" {
+		answer = "passed to the origin"
+	}
 	condition := ""
 	if slices.Contains(e.Asks, explain.AsksMissing) {
 		condition = "the origin answers 404 or 410"
 	}
 	if err := c.Pairs([][2]string{
 		{"link", e.Domain + "/" + e.Slug},
-		{"answer", fmt.Sprintf("%s, status %d", e.Answer, e.Status)},
+		{"answer", answer},
 		{"leads to", e.Location},
 		{"only if", condition},
 		{"because", decidedBy(e)},
