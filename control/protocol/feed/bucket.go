@@ -32,6 +32,10 @@ const (
 	SignerKey  = "signer"
 )
 
+// WorkerKey, followed by a worker's name, is the key in BucketChain of its feedpb.Worker. Edges below LevelWorkers skip
+// it. Changing it breaks compatibility.
+const WorkerKey = "worker\x00"
+
 // BlockedReason marks the keys of BucketBlocked that hold the reason of a single entry:
 // name 00 'r' entry, where name is the list's. They are longer than the keys of parts
 // (name 00 part), and edges that do not know them skip them. Changing it breaks

@@ -10,8 +10,10 @@ const (
 	LevelAnswers Level = 1
 	// LevelSites passes requests to domains' origins, and adds domains' headers.
 	LevelSites Level = 2
+	// LevelWorkers supplies workers.
+	LevelWorkers Level = 3
 	// LatestLevel is that of this program.
-	LatestLevel = LevelSites
+	LatestLevel = LevelWorkers
 )
 
 // Below returns the ids of those of some edges, which are sorted by id, that have less than this level.

@@ -2272,6 +2272,7 @@ type Report struct {
 	ClicksWait    bool                   `protobuf:"varint,14,opt,name=clicks_wait,json=clicksWait,proto3" json:"clicks_wait,omitempty"`        // the edge, or one behind it, has clicks that it will not send soon
 	StaleSince    int64                  `protobuf:"varint,200,opt,name=stale_since,json=staleSince,proto3" json:"stale_since,omitempty"`       // since when it may lack changes, Unix nanoseconds; 0: it is not stale
 	RedirectTime  int64                  `protobuf:"varint,825,opt,name=redirect_time,json=redirectTime,proto3" json:"redirect_time,omitempty"` // nanoseconds, within which 99 of 100 redirects were answered lately; 0: there were none
+	Workers       []*WorkerReport        `protobuf:"bytes,1400,rep,name=workers,proto3" json:"workers,omitempty"`                               // those that have asked the edge since its program started, sorted by name
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2362,6 +2363,98 @@ func (x *Report) GetRedirectTime() int64 {
 	return 0
 }
 
+func (x *Report) GetWorkers() []*WorkerReport {
+	if x != nil {
+		return x.Workers
+	}
+	return nil
+}
+
+// WorkerReport is what an edge knows of a worker, over all its instances.
+type WorkerReport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Version       string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`                    // of the module that asked last
+	Visits        uint64                 `protobuf:"varint,3,opt,name=visits,proto3" json:"visits,omitempty"`                     // that it has told this edge of, including those that it handed on
+	HandedOn      uint64                 `protobuf:"varint,4,opt,name=handed_on,json=handedOn,proto3" json:"handed_on,omitempty"` // of them
+	AskedAt       int64                  `protobuf:"varint,5,opt,name=asked_at,json=askedAt,proto3" json:"asked_at,omitempty"`    // when it last asked for changes, Unix nanoseconds
+	Revision      *Revision              `protobuf:"bytes,6,opt,name=revision,proto3" json:"revision,omitempty"`                  // that it had then
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WorkerReport) Reset() {
+	*x = WorkerReport{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WorkerReport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WorkerReport) ProtoMessage() {}
+
+func (x *WorkerReport) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WorkerReport.ProtoReflect.Descriptor instead.
+func (*WorkerReport) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *WorkerReport) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *WorkerReport) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *WorkerReport) GetVisits() uint64 {
+	if x != nil {
+		return x.Visits
+	}
+	return 0
+}
+
+func (x *WorkerReport) GetHandedOn() uint64 {
+	if x != nil {
+		return x.HandedOn
+	}
+	return 0
+}
+
+func (x *WorkerReport) GetAskedAt() int64 {
+	if x != nil {
+		return x.AskedAt
+	}
+	return 0
+}
+
+func (x *WorkerReport) GetRevision() *Revision {
+	if x != nil {
+		return x.Revision
+	}
+	return nil
+}
+
 // FilterTally counts the visits of one version of a filter since the edge's
 // program started or the version was loaded.
 type FilterTally struct {
@@ -2387,7 +2480,7 @@ type FilterTally struct {
 
 func (x *FilterTally) Reset() {
 	*x = FilterTally{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2399,7 +2492,7 @@ func (x *FilterTally) String() string {
 func (*FilterTally) ProtoMessage() {}
 
 func (x *FilterTally) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2412,7 +2505,7 @@ func (x *FilterTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterTally.ProtoReflect.Descriptor instead.
 func (*FilterTally) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{26}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *FilterTally) GetName() string {
@@ -2523,7 +2616,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2535,7 +2628,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2548,7 +2641,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{27}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Ask) GetId() uint64 {
@@ -2643,7 +2736,7 @@ type WaitingClicks struct {
 
 func (x *WaitingClicks) Reset() {
 	*x = WaitingClicks{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2655,7 +2748,7 @@ func (x *WaitingClicks) String() string {
 func (*WaitingClicks) ProtoMessage() {}
 
 func (x *WaitingClicks) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2668,7 +2761,7 @@ func (x *WaitingClicks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingClicks.ProtoReflect.Descriptor instead.
 func (*WaitingClicks) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{28}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *WaitingClicks) GetSubjects() [][]byte {
@@ -2707,7 +2800,7 @@ type ExplainVisit struct {
 
 func (x *ExplainVisit) Reset() {
 	*x = ExplainVisit{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2719,7 +2812,7 @@ func (x *ExplainVisit) String() string {
 func (*ExplainVisit) ProtoMessage() {}
 
 func (x *ExplainVisit) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2732,7 +2825,7 @@ func (x *ExplainVisit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainVisit.ProtoReflect.Descriptor instead.
 func (*ExplainVisit) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{29}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ExplainVisit) GetDomain() string {
@@ -2831,7 +2924,7 @@ type TryAddresses struct {
 
 func (x *TryAddresses) Reset() {
 	*x = TryAddresses{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2843,7 +2936,7 @@ func (x *TryAddresses) String() string {
 func (*TryAddresses) ProtoMessage() {}
 
 func (x *TryAddresses) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2856,7 +2949,7 @@ func (x *TryAddresses) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TryAddresses.ProtoReflect.Descriptor instead.
 func (*TryAddresses) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{30}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TryAddresses) GetDomain() string {
@@ -2892,7 +2985,7 @@ type TriedAddress struct {
 
 func (x *TriedAddress) Reset() {
 	*x = TriedAddress{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2904,7 +2997,7 @@ func (x *TriedAddress) String() string {
 func (*TriedAddress) ProtoMessage() {}
 
 func (x *TriedAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2917,7 +3010,7 @@ func (x *TriedAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TriedAddress.ProtoReflect.Descriptor instead.
 func (*TriedAddress) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{31}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TriedAddress) GetStatus() uint32 {
@@ -2952,7 +3045,7 @@ type SampleVisits struct {
 
 func (x *SampleVisits) Reset() {
 	*x = SampleVisits{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2964,7 +3057,7 @@ func (x *SampleVisits) String() string {
 func (*SampleVisits) ProtoMessage() {}
 
 func (x *SampleVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2977,7 +3070,7 @@ func (x *SampleVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SampleVisits.ProtoReflect.Descriptor instead.
 func (*SampleVisits) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{32}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SampleVisits) GetCount() uint32 {
@@ -3010,7 +3103,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3022,7 +3115,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3035,7 +3128,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{33}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Answer) GetId() uint64 {
@@ -3101,7 +3194,7 @@ type ClickWindow struct {
 
 func (x *ClickWindow) Reset() {
 	*x = ClickWindow{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3113,7 +3206,7 @@ func (x *ClickWindow) String() string {
 func (*ClickWindow) ProtoMessage() {}
 
 func (x *ClickWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3126,7 +3219,7 @@ func (x *ClickWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickWindow.ProtoReflect.Descriptor instead.
 func (*ClickWindow) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{34}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ClickWindow) GetSpool() []byte {
@@ -3171,7 +3264,7 @@ type LeaseRequest struct {
 
 func (x *LeaseRequest) Reset() {
 	*x = LeaseRequest{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3183,7 +3276,7 @@ func (x *LeaseRequest) String() string {
 func (*LeaseRequest) ProtoMessage() {}
 
 func (x *LeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3196,7 +3289,7 @@ func (x *LeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRequest.ProtoReflect.Descriptor instead.
 func (*LeaseRequest) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{35}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *LeaseRequest) GetId() uint64 {
@@ -3235,7 +3328,7 @@ type LeaseClaim struct {
 
 func (x *LeaseClaim) Reset() {
 	*x = LeaseClaim{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3247,7 +3340,7 @@ func (x *LeaseClaim) String() string {
 func (*LeaseClaim) ProtoMessage() {}
 
 func (x *LeaseClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3260,7 +3353,7 @@ func (x *LeaseClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseClaim.ProtoReflect.Descriptor instead.
 func (*LeaseClaim) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{36}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *LeaseClaim) GetKey() []byte {
@@ -3303,7 +3396,7 @@ type LeaseGrant struct {
 
 func (x *LeaseGrant) Reset() {
 	*x = LeaseGrant{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3315,7 +3408,7 @@ func (x *LeaseGrant) String() string {
 func (*LeaseGrant) ProtoMessage() {}
 
 func (x *LeaseGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3328,7 +3421,7 @@ func (x *LeaseGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseGrant.ProtoReflect.Descriptor instead.
 func (*LeaseGrant) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{37}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *LeaseGrant) GetId() uint64 {
@@ -3371,7 +3464,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3383,7 +3476,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3396,7 +3489,7 @@ func (x *Lease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lease.ProtoReflect.Descriptor instead.
 func (*Lease) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{38}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Lease) GetId() uint64 {
@@ -3474,7 +3567,7 @@ type LeaseReport struct {
 
 func (x *LeaseReport) Reset() {
 	*x = LeaseReport{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3486,7 +3579,7 @@ func (x *LeaseReport) String() string {
 func (*LeaseReport) ProtoMessage() {}
 
 func (x *LeaseReport) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3499,7 +3592,7 @@ func (x *LeaseReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseReport.ProtoReflect.Descriptor instead.
 func (*LeaseReport) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{39}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LeaseReport) GetRests() []*LeaseRest {
@@ -3538,7 +3631,7 @@ type LeaseRest struct {
 
 func (x *LeaseRest) Reset() {
 	*x = LeaseRest{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3550,7 +3643,7 @@ func (x *LeaseRest) String() string {
 func (*LeaseRest) ProtoMessage() {}
 
 func (x *LeaseRest) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3563,7 +3656,7 @@ func (x *LeaseRest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRest.ProtoReflect.Descriptor instead.
 func (*LeaseRest) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{40}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *LeaseRest) GetKey() []byte {
@@ -3614,7 +3707,7 @@ type ClickBatch struct {
 
 func (x *ClickBatch) Reset() {
 	*x = ClickBatch{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3626,7 +3719,7 @@ func (x *ClickBatch) String() string {
 func (*ClickBatch) ProtoMessage() {}
 
 func (x *ClickBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3639,7 +3732,7 @@ func (x *ClickBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickBatch.ProtoReflect.Descriptor instead.
 func (*ClickBatch) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{41}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ClickBatch) GetId() uint64 {
@@ -3715,7 +3808,7 @@ type PassedPaths struct {
 
 func (x *PassedPaths) Reset() {
 	*x = PassedPaths{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3727,7 +3820,7 @@ func (x *PassedPaths) String() string {
 func (*PassedPaths) ProtoMessage() {}
 
 func (x *PassedPaths) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3740,7 +3833,7 @@ func (x *PassedPaths) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedPaths.ProtoReflect.Descriptor instead.
 func (*PassedPaths) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{42}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *PassedPaths) GetSites() []*SitePaths {
@@ -3763,7 +3856,7 @@ type SitePaths struct {
 
 func (x *SitePaths) Reset() {
 	*x = SitePaths{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3775,7 +3868,7 @@ func (x *SitePaths) String() string {
 func (*SitePaths) ProtoMessage() {}
 
 func (x *SitePaths) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3788,7 +3881,7 @@ func (x *SitePaths) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SitePaths.ProtoReflect.Descriptor instead.
 func (*SitePaths) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{43}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *SitePaths) GetDomain() string {
@@ -3836,7 +3929,7 @@ type MissingPath struct {
 
 func (x *MissingPath) Reset() {
 	*x = MissingPath{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3848,7 +3941,7 @@ func (x *MissingPath) String() string {
 func (*MissingPath) ProtoMessage() {}
 
 func (x *MissingPath) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3861,7 +3954,7 @@ func (x *MissingPath) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MissingPath.ProtoReflect.Descriptor instead.
 func (*MissingPath) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{44}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *MissingPath) GetPath() string {
@@ -3931,7 +4024,7 @@ type Referrer struct {
 
 func (x *Referrer) Reset() {
 	*x = Referrer{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3943,7 +4036,7 @@ func (x *Referrer) String() string {
 func (*Referrer) ProtoMessage() {}
 
 func (x *Referrer) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3956,7 +4049,7 @@ func (x *Referrer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Referrer.ProtoReflect.Descriptor instead.
 func (*Referrer) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Referrer) GetName() string {
@@ -4003,7 +4096,7 @@ type Sale struct {
 
 func (x *Sale) Reset() {
 	*x = Sale{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4015,7 +4108,7 @@ func (x *Sale) String() string {
 func (*Sale) ProtoMessage() {}
 
 func (x *Sale) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4028,7 +4121,7 @@ func (x *Sale) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sale.ProtoReflect.Descriptor instead.
 func (*Sale) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Sale) GetId() []byte {
@@ -4190,7 +4283,7 @@ type ClickPosition struct {
 
 func (x *ClickPosition) Reset() {
 	*x = ClickPosition{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4202,7 +4295,7 @@ func (x *ClickPosition) String() string {
 func (*ClickPosition) ProtoMessage() {}
 
 func (x *ClickPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4215,7 +4308,7 @@ func (x *ClickPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickPosition.ProtoReflect.Descriptor instead.
 func (*ClickPosition) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ClickPosition) GetFrom() uint64 {
@@ -4255,7 +4348,7 @@ type ClickReceipt struct {
 
 func (x *ClickReceipt) Reset() {
 	*x = ClickReceipt{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4267,7 +4360,7 @@ func (x *ClickReceipt) String() string {
 func (*ClickReceipt) ProtoMessage() {}
 
 func (x *ClickReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4280,7 +4373,7 @@ func (x *ClickReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickReceipt.ProtoReflect.Descriptor instead.
 func (*ClickReceipt) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ClickReceipt) GetId() uint64 {
@@ -4343,7 +4436,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4355,7 +4448,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4368,7 +4461,7 @@ func (x *Nack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Nack.ProtoReflect.Descriptor instead.
 func (*Nack) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Nack) GetRevision() *Revision {
@@ -4413,7 +4506,7 @@ type Domain struct {
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4425,7 +4518,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4438,7 +4531,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Domain) GetName() string {
@@ -4588,7 +4681,7 @@ type Origin struct {
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4600,7 +4693,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4613,7 +4706,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Origin) GetUrl() string {
@@ -4662,7 +4755,7 @@ type Header struct {
 
 func (x *Header) Reset() {
 	*x = Header{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4674,7 +4767,7 @@ func (x *Header) String() string {
 func (*Header) ProtoMessage() {}
 
 func (x *Header) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4687,7 +4780,7 @@ func (x *Header) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Header.ProtoReflect.Descriptor instead.
 func (*Header) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Header) GetName() string {
@@ -4716,7 +4809,7 @@ type DomainFile struct {
 
 func (x *DomainFile) Reset() {
 	*x = DomainFile{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4728,7 +4821,7 @@ func (x *DomainFile) String() string {
 func (*DomainFile) ProtoMessage() {}
 
 func (x *DomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4741,7 +4834,7 @@ func (x *DomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainFile.ProtoReflect.Descriptor instead.
 func (*DomainFile) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DomainFile) GetPath() string {
@@ -4778,7 +4871,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4790,7 +4883,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4803,7 +4896,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Blocklist) GetBan() bool {
@@ -4838,7 +4931,7 @@ type FilterBinding struct {
 
 func (x *FilterBinding) Reset() {
 	*x = FilterBinding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4850,7 +4943,7 @@ func (x *FilterBinding) String() string {
 func (*FilterBinding) ProtoMessage() {}
 
 func (x *FilterBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4863,7 +4956,7 @@ func (x *FilterBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterBinding.ProtoReflect.Descriptor instead.
 func (*FilterBinding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *FilterBinding) GetName() string {
@@ -4899,7 +4992,7 @@ type Platform struct {
 
 func (x *Platform) Reset() {
 	*x = Platform{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4911,7 +5004,7 @@ func (x *Platform) String() string {
 func (*Platform) ProtoMessage() {}
 
 func (x *Platform) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4924,7 +5017,7 @@ func (x *Platform) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Platform.ProtoReflect.Descriptor instead.
 func (*Platform) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Platform) GetNumber() uint32 {
@@ -5003,7 +5096,7 @@ type Alternative struct {
 
 func (x *Alternative) Reset() {
 	*x = Alternative{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5015,7 +5108,7 @@ func (x *Alternative) String() string {
 func (*Alternative) ProtoMessage() {}
 
 func (x *Alternative) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5028,7 +5121,7 @@ func (x *Alternative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Alternative.ProtoReflect.Descriptor instead.
 func (*Alternative) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{57}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Alternative) GetPrefix() string {
@@ -5063,7 +5156,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5075,7 +5168,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5088,7 +5181,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{58}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Chain) GetBindings() []*Binding {
@@ -5121,7 +5214,7 @@ type Binding struct {
 
 func (x *Binding) Reset() {
 	*x = Binding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5133,7 +5226,7 @@ func (x *Binding) String() string {
 func (*Binding) ProtoMessage() {}
 
 func (x *Binding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5146,7 +5239,7 @@ func (x *Binding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Binding.ProtoReflect.Descriptor instead.
 func (*Binding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{59}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Binding) GetFilter() string {
@@ -5205,7 +5298,7 @@ type BindingCanary struct {
 
 func (x *BindingCanary) Reset() {
 	*x = BindingCanary{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5217,7 +5310,7 @@ func (x *BindingCanary) String() string {
 func (*BindingCanary) ProtoMessage() {}
 
 func (x *BindingCanary) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5230,7 +5323,7 @@ func (x *BindingCanary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindingCanary.ProtoReflect.Descriptor instead.
 func (*BindingCanary) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{60}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *BindingCanary) GetVersion() uint32 {
@@ -5261,6 +5354,67 @@ func (x *BindingCanary) GetEdges() []string {
 	return nil
 }
 
+// Worker is an edge that runs in somebody else's runtime, and gets its data from edges; see feed.WorkerKey.
+type Worker struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	TokenHash     []byte                 `protobuf:"bytes,2,opt,name=token_hash,json=tokenHash,proto3" json:"token_hash,omitempty"` // SHA-256 of its token, as that is written
+	Domains       []string               `protobuf:"bytes,3,rep,name=domains,proto3" json:"domains,omitempty"`                      // that it may read, sorted
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Worker) Reset() {
+	*x = Worker{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Worker) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Worker) ProtoMessage() {}
+
+func (x *Worker) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Worker.ProtoReflect.Descriptor instead.
+func (*Worker) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *Worker) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Worker) GetTokenHash() []byte {
+	if x != nil {
+		return x.TokenHash
+	}
+	return nil
+}
+
+func (x *Worker) GetDomains() []string {
+	if x != nil {
+		return x.Domains
+	}
+	return nil
+}
+
 // ManagedCertificate is a certificate that the cluster ordered for a name.
 type ManagedCertificate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5273,7 +5427,7 @@ type ManagedCertificate struct {
 
 func (x *ManagedCertificate) Reset() {
 	*x = ManagedCertificate{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5285,7 +5439,7 @@ func (x *ManagedCertificate) String() string {
 func (*ManagedCertificate) ProtoMessage() {}
 
 func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5298,7 +5452,7 @@ func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ManagedCertificate.ProtoReflect.Descriptor instead.
 func (*ManagedCertificate) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{61}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ManagedCertificate) GetChain() []byte {
@@ -5335,7 +5489,7 @@ type AcmeChallenge struct {
 
 func (x *AcmeChallenge) Reset() {
 	*x = AcmeChallenge{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5347,7 +5501,7 @@ func (x *AcmeChallenge) String() string {
 func (*AcmeChallenge) ProtoMessage() {}
 
 func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5360,7 +5514,7 @@ func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcmeChallenge.ProtoReflect.Descriptor instead.
 func (*AcmeChallenge) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{62}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *AcmeChallenge) GetToken() string {
@@ -5567,7 +5721,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x16\n" +
-	"\x06canary\x18\x05 \x01(\bR\x06canary\"\x96\x02\n" +
+	"\x06canary\x18\x05 \x01(\bR\x06canary\"\xce\x02\n" +
 	"\x06Report\x124\n" +
 	"\afilters\x18\x01 \x03(\v2\x1a.suodi.feed.v1.FilterTallyR\afilters\x12\x16\n" +
 	"\x06visits\x18\n" +
@@ -5580,7 +5734,16 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"clicksWait\x12 \n" +
 	"\vstale_since\x18\xc8\x01 \x01(\x03R\n" +
 	"staleSince\x12$\n" +
-	"\rredirect_time\x18\xb9\x06 \x01(\x03R\fredirectTime\"\xba\x02\n" +
+	"\rredirect_time\x18\xb9\x06 \x01(\x03R\fredirectTime\x126\n" +
+	"\aworkers\x18\xf8\n" +
+	" \x03(\v2\x1b.suodi.feed.v1.WorkerReportR\aworkers\"\xc1\x01\n" +
+	"\fWorkerReport\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\tR\aversion\x12\x16\n" +
+	"\x06visits\x18\x03 \x01(\x04R\x06visits\x12\x1b\n" +
+	"\thanded_on\x18\x04 \x01(\x04R\bhandedOn\x12\x19\n" +
+	"\basked_at\x18\x05 \x01(\x03R\aaskedAt\x123\n" +
+	"\brevision\x18\x06 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\"\xba\x02\n" +
 	"\vFilterTally\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\rR\aversion\x12\x12\n" +
@@ -5832,7 +5995,12 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
 	"\x05share\x18\x03 \x01(\rR\x05share\x12\x14\n" +
-	"\x05edges\x18\x04 \x03(\tR\x05edges\"V\n" +
+	"\x05edges\x18\x04 \x03(\tR\x05edges\"U\n" +
+	"\x06Worker\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1d\n" +
+	"\n" +
+	"token_hash\x18\x02 \x01(\fR\ttokenHash\x12\x18\n" +
+	"\adomains\x18\x03 \x03(\tR\adomains\"V\n" +
 	"\x12ManagedCertificate\x12\x14\n" +
 	"\x05chain\x18\x01 \x01(\fR\x05chain\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x18\n" +
@@ -5860,7 +6028,7 @@ func file_protocol_feed_feedpb_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_protocol_feed_feedpb_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(Standing)(0),              // 0: suodi.feed.v1.Standing
 	(Goodbye_Reason)(0),        // 1: suodi.feed.v1.Goodbye.Reason
@@ -5890,72 +6058,74 @@ var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(*Ack)(nil),                // 25: suodi.feed.v1.Ack
 	(*FilterStatus)(nil),       // 26: suodi.feed.v1.FilterStatus
 	(*Report)(nil),             // 27: suodi.feed.v1.Report
-	(*FilterTally)(nil),        // 28: suodi.feed.v1.FilterTally
-	(*Ask)(nil),                // 29: suodi.feed.v1.Ask
-	(*WaitingClicks)(nil),      // 30: suodi.feed.v1.WaitingClicks
-	(*ExplainVisit)(nil),       // 31: suodi.feed.v1.ExplainVisit
-	(*TryAddresses)(nil),       // 32: suodi.feed.v1.TryAddresses
-	(*TriedAddress)(nil),       // 33: suodi.feed.v1.TriedAddress
-	(*SampleVisits)(nil),       // 34: suodi.feed.v1.SampleVisits
-	(*Answer)(nil),             // 35: suodi.feed.v1.Answer
-	(*ClickWindow)(nil),        // 36: suodi.feed.v1.ClickWindow
-	(*LeaseRequest)(nil),       // 37: suodi.feed.v1.LeaseRequest
-	(*LeaseClaim)(nil),         // 38: suodi.feed.v1.LeaseClaim
-	(*LeaseGrant)(nil),         // 39: suodi.feed.v1.LeaseGrant
-	(*Lease)(nil),              // 40: suodi.feed.v1.Lease
-	(*LeaseReport)(nil),        // 41: suodi.feed.v1.LeaseReport
-	(*LeaseRest)(nil),          // 42: suodi.feed.v1.LeaseRest
-	(*ClickBatch)(nil),         // 43: suodi.feed.v1.ClickBatch
-	(*PassedPaths)(nil),        // 44: suodi.feed.v1.PassedPaths
-	(*SitePaths)(nil),          // 45: suodi.feed.v1.SitePaths
-	(*MissingPath)(nil),        // 46: suodi.feed.v1.MissingPath
-	(*Referrer)(nil),           // 47: suodi.feed.v1.Referrer
-	(*Sale)(nil),               // 48: suodi.feed.v1.Sale
-	(*ClickPosition)(nil),      // 49: suodi.feed.v1.ClickPosition
-	(*ClickReceipt)(nil),       // 50: suodi.feed.v1.ClickReceipt
-	(*Nack)(nil),               // 51: suodi.feed.v1.Nack
-	(*Domain)(nil),             // 52: suodi.feed.v1.Domain
-	(*Origin)(nil),             // 53: suodi.feed.v1.Origin
-	(*Header)(nil),             // 54: suodi.feed.v1.Header
-	(*DomainFile)(nil),         // 55: suodi.feed.v1.DomainFile
-	(*Blocklist)(nil),          // 56: suodi.feed.v1.Blocklist
-	(*FilterBinding)(nil),      // 57: suodi.feed.v1.FilterBinding
-	(*Platform)(nil),           // 58: suodi.feed.v1.Platform
-	(*Alternative)(nil),        // 59: suodi.feed.v1.Alternative
-	(*Chain)(nil),              // 60: suodi.feed.v1.Chain
-	(*Binding)(nil),            // 61: suodi.feed.v1.Binding
-	(*BindingCanary)(nil),      // 62: suodi.feed.v1.BindingCanary
-	(*ManagedCertificate)(nil), // 63: suodi.feed.v1.ManagedCertificate
-	(*AcmeChallenge)(nil),      // 64: suodi.feed.v1.AcmeChallenge
+	(*WorkerReport)(nil),       // 28: suodi.feed.v1.WorkerReport
+	(*FilterTally)(nil),        // 29: suodi.feed.v1.FilterTally
+	(*Ask)(nil),                // 30: suodi.feed.v1.Ask
+	(*WaitingClicks)(nil),      // 31: suodi.feed.v1.WaitingClicks
+	(*ExplainVisit)(nil),       // 32: suodi.feed.v1.ExplainVisit
+	(*TryAddresses)(nil),       // 33: suodi.feed.v1.TryAddresses
+	(*TriedAddress)(nil),       // 34: suodi.feed.v1.TriedAddress
+	(*SampleVisits)(nil),       // 35: suodi.feed.v1.SampleVisits
+	(*Answer)(nil),             // 36: suodi.feed.v1.Answer
+	(*ClickWindow)(nil),        // 37: suodi.feed.v1.ClickWindow
+	(*LeaseRequest)(nil),       // 38: suodi.feed.v1.LeaseRequest
+	(*LeaseClaim)(nil),         // 39: suodi.feed.v1.LeaseClaim
+	(*LeaseGrant)(nil),         // 40: suodi.feed.v1.LeaseGrant
+	(*Lease)(nil),              // 41: suodi.feed.v1.Lease
+	(*LeaseReport)(nil),        // 42: suodi.feed.v1.LeaseReport
+	(*LeaseRest)(nil),          // 43: suodi.feed.v1.LeaseRest
+	(*ClickBatch)(nil),         // 44: suodi.feed.v1.ClickBatch
+	(*PassedPaths)(nil),        // 45: suodi.feed.v1.PassedPaths
+	(*SitePaths)(nil),          // 46: suodi.feed.v1.SitePaths
+	(*MissingPath)(nil),        // 47: suodi.feed.v1.MissingPath
+	(*Referrer)(nil),           // 48: suodi.feed.v1.Referrer
+	(*Sale)(nil),               // 49: suodi.feed.v1.Sale
+	(*ClickPosition)(nil),      // 50: suodi.feed.v1.ClickPosition
+	(*ClickReceipt)(nil),       // 51: suodi.feed.v1.ClickReceipt
+	(*Nack)(nil),               // 52: suodi.feed.v1.Nack
+	(*Domain)(nil),             // 53: suodi.feed.v1.Domain
+	(*Origin)(nil),             // 54: suodi.feed.v1.Origin
+	(*Header)(nil),             // 55: suodi.feed.v1.Header
+	(*DomainFile)(nil),         // 56: suodi.feed.v1.DomainFile
+	(*Blocklist)(nil),          // 57: suodi.feed.v1.Blocklist
+	(*FilterBinding)(nil),      // 58: suodi.feed.v1.FilterBinding
+	(*Platform)(nil),           // 59: suodi.feed.v1.Platform
+	(*Alternative)(nil),        // 60: suodi.feed.v1.Alternative
+	(*Chain)(nil),              // 61: suodi.feed.v1.Chain
+	(*Binding)(nil),            // 62: suodi.feed.v1.Binding
+	(*BindingCanary)(nil),      // 63: suodi.feed.v1.BindingCanary
+	(*Worker)(nil),             // 64: suodi.feed.v1.Worker
+	(*ManagedCertificate)(nil), // 65: suodi.feed.v1.ManagedCertificate
+	(*AcmeChallenge)(nil),      // 66: suodi.feed.v1.AcmeChallenge
 }
 var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	0,  // 0: suodi.feed.v1.LookResponse.standing:type_name -> suodi.feed.v1.Standing
 	16, // 1: suodi.feed.v1.LookResponse.head:type_name -> suodi.feed.v1.Revision
 	17, // 2: suodi.feed.v1.EdgeMessage.hello:type_name -> suodi.feed.v1.Hello
 	25, // 3: suodi.feed.v1.EdgeMessage.ack:type_name -> suodi.feed.v1.Ack
-	51, // 4: suodi.feed.v1.EdgeMessage.nack:type_name -> suodi.feed.v1.Nack
+	52, // 4: suodi.feed.v1.EdgeMessage.nack:type_name -> suodi.feed.v1.Nack
 	27, // 5: suodi.feed.v1.EdgeMessage.report:type_name -> suodi.feed.v1.Report
-	35, // 6: suodi.feed.v1.EdgeMessage.answer:type_name -> suodi.feed.v1.Answer
+	36, // 6: suodi.feed.v1.EdgeMessage.answer:type_name -> suodi.feed.v1.Answer
 	11, // 7: suodi.feed.v1.EdgeMessage.fetch:type_name -> suodi.feed.v1.Fetch
 	12, // 8: suodi.feed.v1.EdgeMessage.compare:type_name -> suodi.feed.v1.Compare
 	14, // 9: suodi.feed.v1.EdgeMessage.downstream:type_name -> suodi.feed.v1.Downstream
-	37, // 10: suodi.feed.v1.EdgeMessage.lease_request:type_name -> suodi.feed.v1.LeaseRequest
-	41, // 11: suodi.feed.v1.EdgeMessage.lease_report:type_name -> suodi.feed.v1.LeaseReport
-	43, // 12: suodi.feed.v1.EdgeMessage.clicks:type_name -> suodi.feed.v1.ClickBatch
+	38, // 10: suodi.feed.v1.EdgeMessage.lease_request:type_name -> suodi.feed.v1.LeaseRequest
+	42, // 11: suodi.feed.v1.EdgeMessage.lease_report:type_name -> suodi.feed.v1.LeaseReport
+	44, // 12: suodi.feed.v1.EdgeMessage.clicks:type_name -> suodi.feed.v1.ClickBatch
 	19, // 13: suodi.feed.v1.ControlMessage.welcome:type_name -> suodi.feed.v1.Welcome
 	21, // 14: suodi.feed.v1.ControlMessage.bucket:type_name -> suodi.feed.v1.Bucket
 	22, // 15: suodi.feed.v1.ControlMessage.snapshot_end:type_name -> suodi.feed.v1.SnapshotEnd
 	23, // 16: suodi.feed.v1.ControlMessage.delta:type_name -> suodi.feed.v1.Delta
 	24, // 17: suodi.feed.v1.ControlMessage.heartbeat:type_name -> suodi.feed.v1.Heartbeat
-	29, // 18: suodi.feed.v1.ControlMessage.ask:type_name -> suodi.feed.v1.Ask
+	30, // 18: suodi.feed.v1.ControlMessage.ask:type_name -> suodi.feed.v1.Ask
 	7,  // 19: suodi.feed.v1.ControlMessage.frame:type_name -> suodi.feed.v1.Sealed
 	7,  // 20: suodi.feed.v1.ControlMessage.chunk:type_name -> suodi.feed.v1.Sealed
 	7,  // 21: suodi.feed.v1.ControlMessage.beat:type_name -> suodi.feed.v1.Sealed
 	8,  // 22: suodi.feed.v1.ControlMessage.certificate:type_name -> suodi.feed.v1.Certificate
 	10, // 23: suodi.feed.v1.ControlMessage.goodbye:type_name -> suodi.feed.v1.Goodbye
 	13, // 24: suodi.feed.v1.ControlMessage.digest:type_name -> suodi.feed.v1.Digest
-	39, // 25: suodi.feed.v1.ControlMessage.lease_grant:type_name -> suodi.feed.v1.LeaseGrant
-	50, // 26: suodi.feed.v1.ControlMessage.click_receipt:type_name -> suodi.feed.v1.ClickReceipt
+	40, // 25: suodi.feed.v1.ControlMessage.lease_grant:type_name -> suodi.feed.v1.LeaseGrant
+	51, // 26: suodi.feed.v1.ControlMessage.click_receipt:type_name -> suodi.feed.v1.ClickReceipt
 	6,  // 27: suodi.feed.v1.ControlMessage.sealing_key:type_name -> suodi.feed.v1.SealingKey
 	3,  // 28: suodi.feed.v1.ControlMessage.look:type_name -> suodi.feed.v1.LookResponse
 	16, // 29: suodi.feed.v1.Frame.previous:type_name -> suodi.feed.v1.Revision
@@ -5983,35 +6153,37 @@ var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	16, // 51: suodi.feed.v1.Ack.revision:type_name -> suodi.feed.v1.Revision
 	26, // 52: suodi.feed.v1.Ack.filters:type_name -> suodi.feed.v1.FilterStatus
 	16, // 53: suodi.feed.v1.Ack.preparing:type_name -> suodi.feed.v1.Revision
-	28, // 54: suodi.feed.v1.Report.filters:type_name -> suodi.feed.v1.FilterTally
-	31, // 55: suodi.feed.v1.Ask.explain:type_name -> suodi.feed.v1.ExplainVisit
-	34, // 56: suodi.feed.v1.Ask.sample:type_name -> suodi.feed.v1.SampleVisits
-	30, // 57: suodi.feed.v1.Ask.clicks:type_name -> suodi.feed.v1.WaitingClicks
-	32, // 58: suodi.feed.v1.Ask.addresses:type_name -> suodi.feed.v1.TryAddresses
-	36, // 59: suodi.feed.v1.Answer.clicks:type_name -> suodi.feed.v1.ClickWindow
-	33, // 60: suodi.feed.v1.Answer.tried:type_name -> suodi.feed.v1.TriedAddress
-	38, // 61: suodi.feed.v1.LeaseRequest.claims:type_name -> suodi.feed.v1.LeaseClaim
-	40, // 62: suodi.feed.v1.LeaseGrant.leases:type_name -> suodi.feed.v1.Lease
-	42, // 63: suodi.feed.v1.LeaseReport.rests:type_name -> suodi.feed.v1.LeaseRest
-	49, // 64: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
-	45, // 65: suodi.feed.v1.PassedPaths.sites:type_name -> suodi.feed.v1.SitePaths
-	46, // 66: suodi.feed.v1.SitePaths.missing:type_name -> suodi.feed.v1.MissingPath
-	47, // 67: suodi.feed.v1.MissingPath.referrers:type_name -> suodi.feed.v1.Referrer
-	49, // 68: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
-	16, // 69: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
-	57, // 70: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	55, // 71: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
-	53, // 72: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
-	54, // 73: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
-	59, // 74: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
-	61, // 75: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
-	61, // 76: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
-	62, // 77: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
-	78, // [78:78] is the sub-list for method output_type
-	78, // [78:78] is the sub-list for method input_type
-	78, // [78:78] is the sub-list for extension type_name
-	78, // [78:78] is the sub-list for extension extendee
-	0,  // [0:78] is the sub-list for field type_name
+	29, // 54: suodi.feed.v1.Report.filters:type_name -> suodi.feed.v1.FilterTally
+	28, // 55: suodi.feed.v1.Report.workers:type_name -> suodi.feed.v1.WorkerReport
+	16, // 56: suodi.feed.v1.WorkerReport.revision:type_name -> suodi.feed.v1.Revision
+	32, // 57: suodi.feed.v1.Ask.explain:type_name -> suodi.feed.v1.ExplainVisit
+	35, // 58: suodi.feed.v1.Ask.sample:type_name -> suodi.feed.v1.SampleVisits
+	31, // 59: suodi.feed.v1.Ask.clicks:type_name -> suodi.feed.v1.WaitingClicks
+	33, // 60: suodi.feed.v1.Ask.addresses:type_name -> suodi.feed.v1.TryAddresses
+	37, // 61: suodi.feed.v1.Answer.clicks:type_name -> suodi.feed.v1.ClickWindow
+	34, // 62: suodi.feed.v1.Answer.tried:type_name -> suodi.feed.v1.TriedAddress
+	39, // 63: suodi.feed.v1.LeaseRequest.claims:type_name -> suodi.feed.v1.LeaseClaim
+	41, // 64: suodi.feed.v1.LeaseGrant.leases:type_name -> suodi.feed.v1.Lease
+	43, // 65: suodi.feed.v1.LeaseReport.rests:type_name -> suodi.feed.v1.LeaseRest
+	50, // 66: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
+	46, // 67: suodi.feed.v1.PassedPaths.sites:type_name -> suodi.feed.v1.SitePaths
+	47, // 68: suodi.feed.v1.SitePaths.missing:type_name -> suodi.feed.v1.MissingPath
+	48, // 69: suodi.feed.v1.MissingPath.referrers:type_name -> suodi.feed.v1.Referrer
+	50, // 70: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
+	16, // 71: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
+	58, // 72: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	56, // 73: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
+	54, // 74: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	55, // 75: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	60, // 76: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
+	62, // 77: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
+	62, // 78: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
+	63, // 79: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
+	80, // [80:80] is the sub-list for method output_type
+	80, // [80:80] is the sub-list for method input_type
+	80, // [80:80] is the sub-list for extension type_name
+	80, // [80:80] is the sub-list for extension extendee
+	0,  // [0:80] is the sub-list for field type_name
 }
 
 func init() { file_protocol_feed_feedpb_feed_proto_init() }
@@ -6051,7 +6223,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 		(*ControlMessage_Look)(nil),
 	}
 	file_protocol_feed_feedpb_feed_proto_msgTypes[18].OneofWrappers = []any{}
-	file_protocol_feed_feedpb_feed_proto_msgTypes[27].OneofWrappers = []any{
+	file_protocol_feed_feedpb_feed_proto_msgTypes[28].OneofWrappers = []any{
 		(*Ask_Explain)(nil),
 		(*Ask_Sample)(nil),
 		(*Ask_Clicks)(nil),
@@ -6063,7 +6235,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_protocol_feed_feedpb_feed_proto_rawDesc), len(file_protocol_feed_feedpb_feed_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   63,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
