@@ -16,7 +16,6 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/protocol/feed/explain"
 	"suodi/control/protocol/link"
 	"suodi/wasm/abi"
 )
@@ -159,7 +158,7 @@ func printExplanation(c *command.Line, e *client.Explanation, target string) err
 		answer = "passed to the origin"
 	}
 	condition := ""
-	if slices.Contains(e.Asks, explain.AsksMissing) {
+	if slices.Contains(e.Asks, "missing") {
 		condition = "the origin answers 404 or 410"
 	}
 	if err := c.Pairs([][2]string{
