@@ -4222,7 +4222,7 @@ type RedirectPathsInput struct {
 	Continues *string `json:"continues,omitempty"`
 	// The redirects to make.
 	Redirects []PathRedirect `json:"redirects,omitempty"`
-	// In place of redirects: take the suggestions that are sure, up to 10,000.
+	// In place of redirects: take the suggestions that are sure, up to 50,000.
 	Sure *bool `json:"sure,omitempty"`
 }
 
@@ -4234,7 +4234,7 @@ type RedirectProblem struct {
 type RedirectedPaths struct {
 	// Number of redirects that were refused.
 	Failed int `json:"failed"`
-	// With sure: number of sure suggestions beyond the 10,000. Send the request again for
+	// With sure: number of sure suggestions beyond the 50,000. Send the request again for
 	// them.
 	Left int `json:"left"`
 	// Number of redirects that were made.

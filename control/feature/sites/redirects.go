@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// maxSureAtOnce is how many sure redirects one request makes.
-	maxSureAtOnce = 10_000
+	// maxSureAtOnce is how many sure redirects one request makes. Each request looks through all missing paths.
+	maxSureAtOnce = 50_000
 	// maxShown is how many redirects, and how many problems, an answer names.
 	maxShown = 100
 	// undoneAtOnce is how many links one command deletes.
@@ -47,7 +47,7 @@ type redirectPathsInput struct {
 	EdgeWait
 	Body struct {
 		Redirects []pathRedirect `json:"redirects,omitempty" maxItems:"1000" doc:"The redirects to make."`
-		Sure      bool           `json:"sure,omitempty" doc:"In place of redirects: take the suggestions that are sure, up to 10,000."`
+		Sure      bool           `json:"sure,omitempty" doc:"In place of redirects: take the suggestions that are sure, up to 50,000."`
 		Continues string         `json:"continues,omitempty" maxLength:"200" doc:"The undo of your last request, if this one goes on with it: the new one then takes back both."`
 	}
 }
@@ -63,7 +63,7 @@ type redirectedPaths struct {
 	Redirects []pathRedirect    `json:"redirects" doc:"The first 100 of them."`
 	Failed    int               `json:"failed" doc:"Number of redirects that were refused."`
 	Problems  []redirectProblem `json:"problems" doc:"Why the first 100 of them were."`
-	Left      int               `json:"left" doc:"With sure: number of sure suggestions beyond the 10,000. Send the request again for them."`
+	Left      int               `json:"left" doc:"With sure: number of sure suggestions beyond the 50,000. Send the request again for them."`
 	Undo      string            `json:"undo,omitempty" doc:"What takes these redirects back; absent: none was made."`
 }
 

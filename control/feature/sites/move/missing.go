@@ -83,11 +83,12 @@ func byDemand(a, b *feedpb.MissingPath) int {
 
 // add counts a path, and lists it if it is wanted. A scanner's paths that are not listed cost no look at the state.
 func (s *surveyor) add(survey *Survey, path *feedpb.MissingPath) {
-	mayBeSure := !path.GetQueried() && s.index.Match(path.GetPath(), s.isPresent).Reason.IsSure()
+	match := s.index.Match(path.GetPath(), s.isPresent)
+	mayBeSure := match.Reason.IsSure() && !path.GetQueried()
 	if !mayBeSure && (s.OnlySure || survey.More) || s.hasLink(path.GetPath()) {
 		return
 	}
-	isSure := mayBeSure && s.suggest(path, s.index.Match).Reason.IsSure()
+	isSure := mayBeSure && mayBeSlug(path.GetPath()) && !s.hasLink(match.Page)
 	if isSure {
 		survey.Sure++
 	}
@@ -97,19 +98,31 @@ func (s *surveyor) add(survey *Survey, path *feedpb.MissingPath) {
 		s.Offset--
 	case len(survey.Paths) == s.Limit:
 		survey.More = true
+	case isSure:
+		survey.Paths = append(survey.Paths, Missing{path, match})
 	default:
-		survey.Paths = append(survey.Paths, Missing{path, s.suggest(path, s.index.Suggest)})
+		survey.Paths = append(survey.Paths, Missing{path, s.guess(path)})
 	}
 }
 
-func (s *surveyor) suggest(path *feedpb.MissingPath, find func(string, func(string) bool) Suggestion) Suggestion {
-	if _, err := SlugOf(path.GetPath()); err != nil {
+func mayBeSlug(path string) bool {
+	_, err := SlugOf(path)
+	return err == nil
+}
+
+// guess returns the suggestion for a path that has no sure one.
+func (s *surveyor) guess(path *feedpb.MissingPath) Suggestion {
+	if !mayBeSlug(path.GetPath()) {
 		return Suggestion{}
 	}
 	// A page that a link answers would make a chain.
-	found := find(path.GetPath(), func(page string) bool { return s.isPresent(page) && !s.hasLink(page) })
-	if path.GetQueried() && found.Reason.IsSure() {
+	found := s.index.Suggest(path.GetPath(), func(page string) bool { return s.isPresent(page) && !s.hasLink(page) })
+	switch {
+	case !found.Reason.IsSure():
+	case path.GetQueried():
 		found.Reason = Queried
+	default: // It is the only one left because links answer its namesakes.
+		found.Reason = Several
 	}
 	return found
 }

@@ -16,10 +16,15 @@ type shape struct {
 	kind string
 }
 
-var (
-	pageExtensions = []string{".html", ".htm", ".shtml", ".xhtml", ".php", ".asp", ".aspx", ".jsp", ".cfm"}
-	separators     = strings.NewReplacer("_", "-", " ", "-", "%20", "-", ".", "-")
-)
+var pageExtensions = []string{".html", ".htm", ".shtml", ".xhtml", ".php", ".asp", ".aspx", ".jsp", ".cfm"}
+
+// withHyphens returns a segment with a hyphen for each of the other separators.
+func withHyphens(segment string) string {
+	for _, separator := range []string{"_", " ", "%20", "."} {
+		segment = strings.ReplaceAll(segment, separator, "-")
+	}
+	return segment
+}
 
 func shapeOf(text string) shape {
 	s := shape{segments: strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return r == '/' })}
@@ -37,7 +42,7 @@ func shapeOf(text string) shape {
 		}
 	}
 	for i, segment := range s.segments {
-		s.segments[i] = separators.Replace(segment)
+		s.segments[i] = withHyphens(segment)
 	}
 	return s
 }
