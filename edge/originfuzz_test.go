@@ -164,8 +164,12 @@ type patientConn struct {
 	out bytes.Buffer
 }
 
+const prefaceOfHTTP2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+
 func (c *patientConn) Read(p []byte) (int, error) {
-	if c.in.Len() > 0 || len(p) != 1 {
+	// net/http also asks for a single byte if that is all that it lacks of a part of HTTP/2's preface.
+	lacksOne := c.in.Size()+1 == int64(len("PRI * HTTP/2.0")) || c.in.Size()+1 == int64(len(prefaceOfHTTP2))
+	if c.in.Len() > 0 || len(p) != 1 || lacksOne {
 		return c.in.Read(p)
 	}
 	select {

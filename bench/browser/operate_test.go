@@ -221,12 +221,12 @@ func operate(t *testing.T, _ *system, p *page) {
 	p.sees("an A record|一条 A 记录")
 	p.holds("domain-" + p.name)
 	p.press("Cancel|取消")
-	frontSite(p)
 	// The check of a plain HTTP address sends no requests.
 	p.press("Check|检查")
 	p.sees("Avoid being blocked|防封清单")
 	p.sees("MP_verify_")
 	p.holds("settings-" + p.name)
+	frontSite(p)
 	for _, part := range []string{"webhooks", "blocklists", "templates"} {
 		p.goTo("/settings/" + part)
 		p.press("Add a webhook|添加通知|Add a block list|添加黑名单|Add a link template|添加常用设置")
