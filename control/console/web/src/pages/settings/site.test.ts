@@ -11,24 +11,19 @@ const fields = {
 };
 const form = siteFormOf({ name: 'shop.example', revision: '1.1', ...fields } as Domain);
 
-test('an untouched form changes nothing', () => {
-	expect(siteFieldsOf(form)).toEqual(fields);
-});
+const plain = siteFieldsOf({ ...form, origin: 'http://origin.example' });
+const removed = siteFieldsOf({ ...form, origin: ' ' });
 
-test('hidden fields are not sent', () => {
-	expect(siteFieldsOf({ ...form, origin: 'http://origin.example' })).toMatchObject({
-		origin_name: '',
-		origin_ca: '',
-	});
-	expect(siteFieldsOf({ ...form, origin: ' ' })).toMatchObject({
-		origin_timeout_seconds: 0,
-		short_link_habits: false,
-	});
-});
-
-test('no line and no number is dropped silently', () => {
-	expect(wrongHeaderLine('A: b\n\nC: d')).toBeUndefined();
-	expect(wrongHeaderLine('A: b\nDENY')).toBe('DENY');
-	expect(wrongHeaderLine('A: b\na: c')).toBe('a: c');
-	expect(siteFieldsOf({ ...form, seconds: '1m' }).origin_timeout_seconds).toBe(-1);
-});
+for (const [what, got, want] of [
+	['an untouched form', siteFieldsOf(form), fields],
+	['the certificate of a plain origin', [plain.origin_name, plain.origin_ca], ['', '']],
+	['the settings of no origin', [removed.origin_timeout_seconds, removed.short_link_habits], [0, false]],
+	['seconds that are not a number', siteFieldsOf({ ...form, seconds: '1m' }).origin_timeout_seconds, -1],
+	['the wrong line of good headers', wrongHeaderLine('A: b\n\nC: d'), undefined],
+	['a line without a colon', wrongHeaderLine('A: b\nDENY'), 'DENY'],
+	['a repeated name', wrongHeaderLine('A: b\na: c'), 'a: c'],
+] as const) {
+	if (JSON.stringify(got) !== JSON.stringify(want)) {
+		throw new Error(`${what}: ${JSON.stringify(got)}, want ${JSON.stringify(want)}`);
+	}
+}
