@@ -93,6 +93,7 @@ const (
 	PathsVersion  = 8 // links have old addresses and lead to paths; loops among them are refused
 	twinVersion   = 8 // a new slug must differ from others in more than variation selectors
 	originVersion = 8 // domains have origins and headers
+	workerVersion = 8 // there are workers
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})

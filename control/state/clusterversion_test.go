@@ -122,7 +122,7 @@ func TestRequiredVersion(t *testing.T) {
 		op.ProtoReflect().Mutable(fields.Get(i))
 		got[state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{op}})]++
 	}
-	if want := map[uint32]int{1: 46, 2: 7, 5: 5, 6: 13, 7: 31, 8: 13}; !maps.Equal(got, want) {
+	if want := map[uint32]int{1: 46, 2: 7, 5: 5, 6: 13, 7: 31, 8: 15}; !maps.Equal(got, want) {
 		t.Errorf("operations by version: %v; want %v", got, want)
 	}
 	for name, command := range map[string]*statepb.Command{

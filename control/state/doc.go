@@ -8,7 +8,7 @@
 // It is one package, because subjects change each other within one entry, and the order in which they do decides the
 // stored bytes. machine.go applies an entry, and operation.go says what an operation is. Most other files begin with
 // their subject: link, visit, group, click, import, domain, site, campaign, sale, filter, blocklist, webhook, people,
-// mandate, audit, search or cluster.
+// mandate, audit, search, worker or cluster.
 //
 // # Cluster version
 //
@@ -90,6 +90,7 @@
 //	G m node-id               Member
 //	G r                       rev KeepTrash     how long links stay in the trash
 //	G g                       PutGuard          whether risky changes need a confirmation from everybody
+//	G w name                  rev Worker
 //	G R                       DeletionNotes, until when links were moved to the trash
 //	G d zone                  RemindLive        the last reminder sent to staff of a time zone
 //	G a about                 Announce          the day on which something was last announced

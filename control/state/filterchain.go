@@ -262,6 +262,9 @@ func chainBucket(r raftstore.Reader, number uint16, yield func(key, value []byte
 		if goesOn, err := certificateEntries(r, yield); err != nil || !goesOn {
 			return err
 		}
+		if goesOn, err := workerEntries(r, yield); err != nil || !goesOn {
+			return err
+		}
 		return identityEntries(r, yield)
 	}
 	for _, hash := range modulesOf(chain) {

@@ -70,6 +70,7 @@ type operationTable = map[protoreflect.Name]*operation
 var operationTables = []operationTable{
 	linkOperations, groupOperations, clickOperations, importOperations, domainOperations, campaignOperations,
 	saleOperations, filterOperations, webhookOperations, peopleOperations, clusterOperations, siteOperations,
+	workerOperations,
 }
 
 // operations has a row for every operation.

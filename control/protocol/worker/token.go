@@ -3,6 +3,7 @@ package worker
 import (
 	"crypto/rand"
 	"crypto/sha256"
+	"encoding/hex"
 )
 
 // NewToken returns a worker's token. Only its hash is stored.
@@ -13,3 +14,6 @@ func TokenHash(token string) []byte {
 	hash := sha256.Sum256([]byte(token))
 	return hash[:]
 }
+
+// TokenID returns the part of a token's hash that the API shows, by which its holder can tell that it is valid.
+func TokenID(hash []byte) string { return hex.EncodeToString(hash[:min(len(hash), 8)]) }

@@ -817,6 +817,8 @@ type Operation struct {
 	//	*Operation_PutSitemapPart
 	//	*Operation_PutSitemap
 	//	*Operation_DeleteSitemap
+	//	*Operation_PutWorker
+	//	*Operation_DeleteWorker
 	Operation     isOperation_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1894,6 +1896,24 @@ func (x *Operation) GetDeleteSitemap() *DeleteSitemap {
 	return nil
 }
 
+func (x *Operation) GetPutWorker() *PutWorker {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_PutWorker); ok {
+			return x.PutWorker
+		}
+	}
+	return nil
+}
+
+func (x *Operation) GetDeleteWorker() *DeleteWorker {
+	if x != nil {
+		if x, ok := x.Operation.(*Operation_DeleteWorker); ok {
+			return x.DeleteWorker
+		}
+	}
+	return nil
+}
+
 type isOperation_Operation interface {
 	isOperation_Operation()
 }
@@ -2358,6 +2378,14 @@ type Operation_DeleteSitemap struct {
 	DeleteSitemap *DeleteSitemap `protobuf:"bytes,1354,opt,name=delete_sitemap,json=deleteSitemap,proto3,oneof"`
 }
 
+type Operation_PutWorker struct {
+	PutWorker *PutWorker `protobuf:"bytes,1400,opt,name=put_worker,json=putWorker,proto3,oneof"`
+}
+
+type Operation_DeleteWorker struct {
+	DeleteWorker *DeleteWorker `protobuf:"bytes,1401,opt,name=delete_worker,json=deleteWorker,proto3,oneof"`
+}
+
 func (*Operation_CreateLink) isOperation_Operation() {}
 
 func (*Operation_UpdateLink) isOperation_Operation() {}
@@ -2587,6 +2615,10 @@ func (*Operation_PutSitemapPart) isOperation_Operation() {}
 func (*Operation_PutSitemap) isOperation_Operation() {}
 
 func (*Operation_DeleteSitemap) isOperation_Operation() {}
+
+func (*Operation_PutWorker) isOperation_Operation() {}
+
+func (*Operation_DeleteWorker) isOperation_Operation() {}
 
 // KnownEdge is an edge that has connected and was not stopped in order since.
 type KnownEdge struct {
@@ -19643,6 +19675,213 @@ func (x *Adopt) GetName() string {
 	return ""
 }
 
+// Worker is an edge that runs in somebody else's runtime, and gets its data from native edges.
+type Worker struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	TokenHash     []byte                 `protobuf:"bytes,2,opt,name=token_hash,json=tokenHash,proto3" json:"token_hash,omitempty"`  // as package protocol/worker makes it
+	Domains       []string               `protobuf:"bytes,3,rep,name=domains,proto3" json:"domains,omitempty"`                       // that it may read, sorted; at least one
+	CreatedAt     int64                  `protobuf:"varint,4,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // Unix nanoseconds, cluster time
+	CreatedBy     string                 `protobuf:"bytes,5,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	UpdatedAt     int64                  `protobuf:"varint,6,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
+	UpdatedBy     string                 `protobuf:"bytes,7,opt,name=updated_by,json=updatedBy,proto3" json:"updated_by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Worker) Reset() {
+	*x = Worker{}
+	mi := &file_state_statepb_state_proto_msgTypes[234]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Worker) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Worker) ProtoMessage() {}
+
+func (x *Worker) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[234]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Worker.ProtoReflect.Descriptor instead.
+func (*Worker) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{234}
+}
+
+func (x *Worker) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Worker) GetTokenHash() []byte {
+	if x != nil {
+		return x.TokenHash
+	}
+	return nil
+}
+
+func (x *Worker) GetDomains() []string {
+	if x != nil {
+		return x.Domains
+	}
+	return nil
+}
+
+func (x *Worker) GetCreatedAt() int64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *Worker) GetCreatedBy() string {
+	if x != nil {
+		return x.CreatedBy
+	}
+	return ""
+}
+
+func (x *Worker) GetUpdatedAt() int64 {
+	if x != nil {
+		return x.UpdatedAt
+	}
+	return 0
+}
+
+func (x *Worker) GetUpdatedBy() string {
+	if x != nil {
+		return x.UpdatedBy
+	}
+	return ""
+}
+
+// PutWorker creates a worker. Without a token's hash, it changes the domains of an existing one.
+type PutWorker struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Worker        *Worker                `protobuf:"bytes,1,opt,name=worker,proto3" json:"worker,omitempty"`
+	Expected      *feedpb.Revision       `protobuf:"bytes,2,opt,name=expected,proto3" json:"expected,omitempty"`                              // as in PutDomain
+	ReplaceToken  bool                   `protobuf:"varint,3,opt,name=replace_token,json=replaceToken,proto3" json:"replace_token,omitempty"` // an existing worker of the name gets the new token; else that is refused
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutWorker) Reset() {
+	*x = PutWorker{}
+	mi := &file_state_statepb_state_proto_msgTypes[235]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutWorker) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutWorker) ProtoMessage() {}
+
+func (x *PutWorker) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[235]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutWorker.ProtoReflect.Descriptor instead.
+func (*PutWorker) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{235}
+}
+
+func (x *PutWorker) GetWorker() *Worker {
+	if x != nil {
+		return x.Worker
+	}
+	return nil
+}
+
+func (x *PutWorker) GetExpected() *feedpb.Revision {
+	if x != nil {
+		return x.Expected
+	}
+	return nil
+}
+
+func (x *PutWorker) GetReplaceToken() bool {
+	if x != nil {
+		return x.ReplaceToken
+	}
+	return false
+}
+
+// DeleteWorker deletes a worker, which ends its token.
+type DeleteWorker struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Expected      *feedpb.Revision       `protobuf:"bytes,2,opt,name=expected,proto3" json:"expected,omitempty"` // absent: any
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteWorker) Reset() {
+	*x = DeleteWorker{}
+	mi := &file_state_statepb_state_proto_msgTypes[236]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteWorker) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteWorker) ProtoMessage() {}
+
+func (x *DeleteWorker) ProtoReflect() protoreflect.Message {
+	mi := &file_state_statepb_state_proto_msgTypes[236]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteWorker.ProtoReflect.Descriptor instead.
+func (*DeleteWorker) Descriptor() ([]byte, []int) {
+	return file_state_statepb_state_proto_rawDescGZIP(), []int{236}
+}
+
+func (x *DeleteWorker) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *DeleteWorker) GetExpected() *feedpb.Revision {
+	if x != nil {
+		return x.Expected
+	}
+	return nil
+}
+
 var File_state_statepb_state_proto protoreflect.FileDescriptor
 
 const file_state_statepb_state_proto_rawDesc = "" +
@@ -19667,7 +19906,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\toperation\x18\x04 \x01(\tR\toperation\"9\n" +
 	"\vIdempotency\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
-	"\arequest\x18\x02 \x01(\fR\arequest\"\xd2=\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\"\xd5>\n" +
 	"\tOperation\x12=\n" +
 	"\vcreate_link\x18\x01 \x01(\v2\x1a.suodi.state.v1.CreateLinkH\x00R\n" +
 	"createLink\x12=\n" +
@@ -19815,7 +20054,12 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	" \x01(\v2\x1a.suodi.state.v1.PutSitemapH\x00R\n" +
 	"putSitemap\x12G\n" +
 	"\x0edelete_sitemap\x18\xca\n" +
-	" \x01(\v2\x1d.suodi.state.v1.DeleteSitemapH\x00R\rdeleteSitemapB\v\n" +
+	" \x01(\v2\x1d.suodi.state.v1.DeleteSitemapH\x00R\rdeleteSitemap\x12;\n" +
+	"\n" +
+	"put_worker\x18\xf8\n" +
+	" \x01(\v2\x19.suodi.state.v1.PutWorkerH\x00R\tputWorker\x12D\n" +
+	"\rdelete_worker\x18\xf9\n" +
+	" \x01(\v2\x1c.suodi.state.v1.DeleteWorkerH\x00R\fdeleteWorkerB\v\n" +
 	"\toperationJ\x04\b0\x101\"T\n" +
 	"\tKnownEdge\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
@@ -21316,7 +21560,27 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x06editor\x18\x02 \x01(\v2\x16.suodi.state.v1.AuthorR\x06editor\"/\n" +
 	"\x05Adopt\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name*L\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xd1\x01\n" +
+	"\x06Worker\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1d\n" +
+	"\n" +
+	"token_hash\x18\x02 \x01(\fR\ttokenHash\x12\x18\n" +
+	"\adomains\x18\x03 \x03(\tR\adomains\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\x04 \x01(\x03R\tcreatedAt\x12\x1d\n" +
+	"\n" +
+	"created_by\x18\x05 \x01(\tR\tcreatedBy\x12\x1d\n" +
+	"\n" +
+	"updated_at\x18\x06 \x01(\x03R\tupdatedAt\x12\x1d\n" +
+	"\n" +
+	"updated_by\x18\a \x01(\tR\tupdatedBy\"\x95\x01\n" +
+	"\tPutWorker\x12.\n" +
+	"\x06worker\x18\x01 \x01(\v2\x16.suodi.state.v1.WorkerR\x06worker\x123\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected\x12#\n" +
+	"\rreplace_token\x18\x03 \x01(\bR\freplaceToken\"W\n" +
+	"\fDeleteWorker\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x123\n" +
+	"\bexpected\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\bexpected*L\n" +
 	"\bConflict\x12\x18\n" +
 	"\x14CONFLICT_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rCONFLICT_SKIP\x10\x01\x12\x13\n" +
@@ -21398,7 +21662,7 @@ func file_state_statepb_state_proto_rawDescGZIP() []byte {
 }
 
 var file_state_statepb_state_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 234)
+var file_state_statepb_state_proto_msgTypes = make([]protoimpl.MessageInfo, 237)
 var file_state_statepb_state_proto_goTypes = []any{
 	(Conflict)(0),                // 0: suodi.state.v1.Conflict
 	(Refusal)(0),                 // 1: suodi.state.v1.Refusal
@@ -21640,19 +21904,22 @@ var file_state_statepb_state_proto_goTypes = []any{
 	(*Author)(nil),               // 237: suodi.state.v1.Author
 	(*Authorship)(nil),           // 238: suodi.state.v1.Authorship
 	(*Adopt)(nil),                // 239: suodi.state.v1.Adopt
-	(*feedpb.Revision)(nil),      // 240: suodi.feed.v1.Revision
-	(*feedpb.AcmeChallenge)(nil), // 241: suodi.feed.v1.AcmeChallenge
-	(*feedpb.ClickPosition)(nil), // 242: suodi.feed.v1.ClickPosition
-	(*feedpb.Platform)(nil),      // 243: suodi.feed.v1.Platform
-	(*feedpb.Sale)(nil),          // 244: suodi.feed.v1.Sale
-	(*feedpb.DomainFile)(nil),    // 245: suodi.feed.v1.DomainFile
-	(*feedpb.LeaseClaim)(nil),    // 246: suodi.feed.v1.LeaseClaim
-	(*feedpb.LeaseRest)(nil),     // 247: suodi.feed.v1.LeaseRest
-	(*feedpb.SitePaths)(nil),     // 248: suodi.feed.v1.SitePaths
-	(*feedpb.Lease)(nil),         // 249: suodi.feed.v1.Lease
-	(*feedpb.FilterBinding)(nil), // 250: suodi.feed.v1.FilterBinding
-	(*feedpb.Origin)(nil),        // 251: suodi.feed.v1.Origin
-	(*feedpb.Header)(nil),        // 252: suodi.feed.v1.Header
+	(*Worker)(nil),               // 240: suodi.state.v1.Worker
+	(*PutWorker)(nil),            // 241: suodi.state.v1.PutWorker
+	(*DeleteWorker)(nil),         // 242: suodi.state.v1.DeleteWorker
+	(*feedpb.Revision)(nil),      // 243: suodi.feed.v1.Revision
+	(*feedpb.AcmeChallenge)(nil), // 244: suodi.feed.v1.AcmeChallenge
+	(*feedpb.ClickPosition)(nil), // 245: suodi.feed.v1.ClickPosition
+	(*feedpb.Platform)(nil),      // 246: suodi.feed.v1.Platform
+	(*feedpb.Sale)(nil),          // 247: suodi.feed.v1.Sale
+	(*feedpb.DomainFile)(nil),    // 248: suodi.feed.v1.DomainFile
+	(*feedpb.LeaseClaim)(nil),    // 249: suodi.feed.v1.LeaseClaim
+	(*feedpb.LeaseRest)(nil),     // 250: suodi.feed.v1.LeaseRest
+	(*feedpb.SitePaths)(nil),     // 251: suodi.feed.v1.SitePaths
+	(*feedpb.Lease)(nil),         // 252: suodi.feed.v1.Lease
+	(*feedpb.FilterBinding)(nil), // 253: suodi.feed.v1.FilterBinding
+	(*feedpb.Origin)(nil),        // 254: suodi.feed.v1.Origin
+	(*feedpb.Header)(nil),        // 255: suodi.feed.v1.Header
 }
 var file_state_statepb_state_proto_depIdxs = []int32{
 	8,   // 0: suodi.state.v1.Command.idempotency:type_name -> suodi.state.v1.Idempotency
@@ -21774,210 +22041,215 @@ var file_state_statepb_state_proto_depIdxs = []int32{
 	158, // 116: suodi.state.v1.Operation.put_sitemap_part:type_name -> suodi.state.v1.PutSitemapPart
 	159, // 117: suodi.state.v1.Operation.put_sitemap:type_name -> suodi.state.v1.PutSitemap
 	160, // 118: suodi.state.v1.Operation.delete_sitemap:type_name -> suodi.state.v1.DeleteSitemap
-	10,  // 119: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
-	13,  // 120: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
-	240, // 121: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
-	15,  // 122: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
-	18,  // 123: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
-	240, // 124: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
-	240, // 125: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
-	18,  // 126: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
-	241, // 127: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
-	27,  // 128: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
-	26,  // 129: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
-	242, // 130: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
-	242, // 131: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
-	29,  // 132: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
-	242, // 133: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
-	171, // 134: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
-	171, // 135: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
-	240, // 136: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
-	240, // 137: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
-	240, // 138: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
-	171, // 139: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
-	240, // 140: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
-	186, // 141: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
-	240, // 142: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
-	243, // 143: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
-	240, // 144: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
-	240, // 145: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
-	240, // 146: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
-	48,  // 147: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
-	49,  // 148: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
-	240, // 149: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
-	48,  // 150: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
-	49,  // 151: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
-	240, // 152: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
-	240, // 153: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
-	209, // 154: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
-	211, // 155: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
-	213, // 156: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
-	213, // 157: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
-	210, // 158: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
-	240, // 159: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
-	240, // 160: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
-	193, // 161: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
-	240, // 162: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
-	194, // 163: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
-	216, // 164: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
-	240, // 165: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
-	240, // 166: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
-	222, // 167: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
-	240, // 168: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
-	240, // 169: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
-	234, // 170: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
-	240, // 171: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
-	240, // 172: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
-	163, // 173: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
-	244, // 174: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
-	75,  // 175: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
-	226, // 176: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
-	4,   // 177: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
-	244, // 178: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
-	232, // 179: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
-	5,   // 180: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
-	229, // 181: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
-	230, // 182: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
-	240, // 183: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
-	240, // 184: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
-	240, // 185: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
-	232, // 186: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
-	196, // 187: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
-	240, // 188: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
-	240, // 189: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
-	204, // 190: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
-	240, // 191: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
-	240, // 192: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
-	203, // 193: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
-	240, // 194: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
-	240, // 195: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
-	205, // 196: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
-	194, // 197: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
-	200, // 198: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
-	240, // 199: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
-	240, // 200: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
-	97,  // 201: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
-	240, // 202: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
-	199, // 203: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
-	202, // 204: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
-	240, // 205: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
-	245, // 206: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
-	103, // 207: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
-	207, // 208: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
-	0,   // 209: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
-	108, // 210: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
-	109, // 211: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
-	171, // 212: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
-	240, // 213: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
-	2,   // 214: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
-	113, // 215: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
-	240, // 216: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
-	246, // 217: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
-	247, // 218: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
-	119, // 219: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
-	120, // 220: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
-	171, // 221: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
-	130, // 222: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
-	131, // 223: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
-	129, // 224: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
-	138, // 225: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	240, // 226: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	240, // 227: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
-	138, // 228: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
-	240, // 229: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	136, // 230: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
-	135, // 231: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
-	240, // 232: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
-	138, // 233: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
-	152, // 234: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
-	240, // 235: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
-	240, // 236: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
-	166, // 237: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
-	166, // 238: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
-	163, // 239: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
-	240, // 240: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
-	238, // 241: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
-	163, // 242: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
-	161, // 243: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
-	248, // 244: suodi.state.v1.NoteSitePaths.sites:type_name -> suodi.feed.v1.SitePaths
-	157, // 245: suodi.state.v1.PutSitemap.sitemap:type_name -> suodi.state.v1.Sitemap
-	165, // 246: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
-	164, // 247: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
-	154, // 248: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
-	168, // 249: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
-	1,   // 250: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
-	240, // 251: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
-	171, // 252: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
-	243, // 253: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
-	187, // 254: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
-	212, // 255: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
-	169, // 256: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
-	249, // 257: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
-	242, // 258: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
-	75,  // 259: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
-	2,   // 260: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
-	170, // 261: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
-	250, // 262: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
-	179, // 263: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
-	180, // 264: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
-	181, // 265: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
-	183, // 266: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
-	184, // 267: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
-	185, // 268: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
-	176, // 269: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
-	174, // 270: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
-	220, // 271: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
-	175, // 272: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
-	178, // 273: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
-	177, // 274: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
-	182, // 275: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
-	250, // 276: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	251, // 277: suodi.state.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
-	252, // 278: suodi.state.v1.Domain.headers:type_name -> suodi.feed.v1.Header
-	188, // 279: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
-	49,  // 280: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
-	240, // 281: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
-	3,   // 282: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
-	49,  // 283: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
-	193, // 284: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
-	195, // 285: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
-	197, // 286: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
-	198, // 287: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
-	199, // 288: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
-	197, // 289: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
-	201, // 290: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
-	197, // 291: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
-	197, // 292: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
-	237, // 293: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
-	7,   // 294: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
-	240, // 295: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
-	207, // 296: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
-	240, // 297: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
-	240, // 298: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
-	213, // 299: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
-	167, // 300: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
-	217, // 301: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
-	240, // 302: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
-	240, // 303: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
-	221, // 304: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
-	236, // 305: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
-	238, // 306: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
-	223, // 307: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
-	224, // 308: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
-	225, // 309: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
-	231, // 310: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
-	238, // 311: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
-	233, // 312: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
-	236, // 313: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
-	238, // 314: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
-	235, // 315: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
-	237, // 316: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
-	237, // 317: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
-	318, // [318:318] is the sub-list for method output_type
-	318, // [318:318] is the sub-list for method input_type
-	318, // [318:318] is the sub-list for extension type_name
-	318, // [318:318] is the sub-list for extension extendee
-	0,   // [0:318] is the sub-list for field type_name
+	241, // 119: suodi.state.v1.Operation.put_worker:type_name -> suodi.state.v1.PutWorker
+	242, // 120: suodi.state.v1.Operation.delete_worker:type_name -> suodi.state.v1.DeleteWorker
+	10,  // 121: suodi.state.v1.NoteEdges.edges:type_name -> suodi.state.v1.KnownEdge
+	13,  // 122: suodi.state.v1.PutAcme.acme:type_name -> suodi.state.v1.Acme
+	243, // 123: suodi.state.v1.PutAcme.expected:type_name -> suodi.feed.v1.Revision
+	15,  // 124: suodi.state.v1.PutAcmeAccount.account:type_name -> suodi.state.v1.AcmeAccount
+	18,  // 125: suodi.state.v1.ManagedCertificate.order:type_name -> suodi.state.v1.CertificateOrder
+	243, // 126: suodi.state.v1.PutCertificate.expected:type_name -> suodi.feed.v1.Revision
+	243, // 127: suodi.state.v1.DeleteCertificate.expected:type_name -> suodi.feed.v1.Revision
+	18,  // 128: suodi.state.v1.NoteOrder.order:type_name -> suodi.state.v1.CertificateOrder
+	244, // 129: suodi.state.v1.PutChallenge.challenge:type_name -> suodi.feed.v1.AcmeChallenge
+	27,  // 130: suodi.state.v1.AddClicks.spools:type_name -> suodi.state.v1.ClickProgress
+	26,  // 131: suodi.state.v1.AddClicks.rows:type_name -> suodi.state.v1.ClickRows
+	245, // 132: suodi.state.v1.ClickProgress.from:type_name -> suodi.feed.v1.ClickPosition
+	245, // 133: suodi.state.v1.ClickProgress.to:type_name -> suodi.feed.v1.ClickPosition
+	29,  // 134: suodi.state.v1.CompactClicks.compactions:type_name -> suodi.state.v1.ClickCompaction
+	245, // 135: suodi.state.v1.ClickSpool.position:type_name -> suodi.feed.v1.ClickPosition
+	171, // 136: suodi.state.v1.CreateLink.link:type_name -> suodi.state.v1.Link
+	171, // 137: suodi.state.v1.UpdateLink.link:type_name -> suodi.state.v1.Link
+	243, // 138: suodi.state.v1.UpdateLink.expected:type_name -> suodi.feed.v1.Revision
+	243, // 139: suodi.state.v1.DeleteLink.expected:type_name -> suodi.feed.v1.Revision
+	243, // 140: suodi.state.v1.RestoreLink.expected:type_name -> suodi.feed.v1.Revision
+	171, // 141: suodi.state.v1.RenameLink.link:type_name -> suodi.state.v1.Link
+	243, // 142: suodi.state.v1.RenameLink.expected:type_name -> suodi.feed.v1.Revision
+	186, // 143: suodi.state.v1.PutDomain.domain:type_name -> suodi.state.v1.Domain
+	243, // 144: suodi.state.v1.PutDomain.expected:type_name -> suodi.feed.v1.Revision
+	246, // 145: suodi.state.v1.PutPlatform.platform:type_name -> suodi.feed.v1.Platform
+	243, // 146: suodi.state.v1.PutPlatform.expected:type_name -> suodi.feed.v1.Revision
+	243, // 147: suodi.state.v1.PutPlatform.catalog:type_name -> suodi.feed.v1.Revision
+	243, // 148: suodi.state.v1.StageFilter.expected:type_name -> suodi.feed.v1.Revision
+	48,  // 149: suodi.state.v1.StageFilter.placing:type_name -> suodi.state.v1.Placing
+	49,  // 150: suodi.state.v1.StageFilter.canary:type_name -> suodi.state.v1.Trial
+	243, // 151: suodi.state.v1.PromoteFilter.expected:type_name -> suodi.feed.v1.Revision
+	48,  // 152: suodi.state.v1.PromoteFilter.placing:type_name -> suodi.state.v1.Placing
+	49,  // 153: suodi.state.v1.PromoteFilter.canary:type_name -> suodi.state.v1.Trial
+	243, // 154: suodi.state.v1.Placing.chain:type_name -> suodi.feed.v1.Revision
+	243, // 155: suodi.state.v1.HaltCanary.started:type_name -> suodi.feed.v1.Revision
+	209, // 156: suodi.state.v1.PutAuthority.authority:type_name -> suodi.state.v1.Authority
+	211, // 157: suodi.state.v1.PutJoinToken.token:type_name -> suodi.state.v1.JoinToken
+	213, // 158: suodi.state.v1.RedeemJoinToken.certificate:type_name -> suodi.state.v1.NodeCertificate
+	213, // 159: suodi.state.v1.IssueCertificate.certificate:type_name -> suodi.state.v1.NodeCertificate
+	210, // 160: suodi.state.v1.PutSigner.key:type_name -> suodi.state.v1.SigningKey
+	243, // 161: suodi.state.v1.RollbackFilter.expected:type_name -> suodi.feed.v1.Revision
+	243, // 162: suodi.state.v1.DeleteFilter.expected:type_name -> suodi.feed.v1.Revision
+	193, // 163: suodi.state.v1.PutChain.places:type_name -> suodi.state.v1.Place
+	243, // 164: suodi.state.v1.PutChain.expected:type_name -> suodi.feed.v1.Revision
+	194, // 165: suodi.state.v1.PutToken.token:type_name -> suodi.state.v1.Token
+	216, // 166: suodi.state.v1.PutTemplate.template:type_name -> suodi.state.v1.Template
+	243, // 167: suodi.state.v1.PutTemplate.expected:type_name -> suodi.feed.v1.Revision
+	243, // 168: suodi.state.v1.DeleteTemplate.expected:type_name -> suodi.feed.v1.Revision
+	222, // 169: suodi.state.v1.PutCampaign.campaign:type_name -> suodi.state.v1.Campaign
+	243, // 170: suodi.state.v1.PutCampaign.expected:type_name -> suodi.feed.v1.Revision
+	243, // 171: suodi.state.v1.DeleteCampaign.expected:type_name -> suodi.feed.v1.Revision
+	234, // 172: suodi.state.v1.PutShare.share:type_name -> suodi.state.v1.SharedPage
+	243, // 173: suodi.state.v1.PutShare.expected:type_name -> suodi.feed.v1.Revision
+	243, // 174: suodi.state.v1.DeleteShare.expected:type_name -> suodi.feed.v1.Revision
+	163, // 175: suodi.state.v1.Announce.link:type_name -> suodi.state.v1.EventLink
+	247, // 176: suodi.state.v1.AddSales.sales:type_name -> suodi.feed.v1.Sale
+	75,  // 177: suodi.state.v1.ImportOrders.record:type_name -> suodi.state.v1.OrderImport
+	226, // 178: suodi.state.v1.OrderImport.sums:type_name -> suodi.state.v1.SaleSum
+	4,   // 179: suodi.state.v1.OrderImport.status:type_name -> suodi.state.v1.OrderImport.Status
+	247, // 180: suodi.state.v1.SaleBefore.sale:type_name -> suodi.feed.v1.Sale
+	232, // 181: suodi.state.v1.SaleBefore.paid:type_name -> suodi.state.v1.Commission
+	5,   // 182: suodi.state.v1.ChangeCustomers.change:type_name -> suodi.state.v1.ChangeCustomers.Change
+	229, // 183: suodi.state.v1.PutTiers.tiers:type_name -> suodi.state.v1.Tiers
+	230, // 184: suodi.state.v1.PutPartner.partner:type_name -> suodi.state.v1.Partner
+	243, // 185: suodi.state.v1.PutPartner.expected:type_name -> suodi.feed.v1.Revision
+	243, // 186: suodi.state.v1.DeletePartner.expected:type_name -> suodi.feed.v1.Revision
+	243, // 187: suodi.state.v1.SettleCommissions.expected:type_name -> suodi.feed.v1.Revision
+	232, // 188: suodi.state.v1.SettleCommissions.commissions:type_name -> suodi.state.v1.Commission
+	196, // 189: suodi.state.v1.PutUser.user:type_name -> suodi.state.v1.User
+	243, // 190: suodi.state.v1.PutUser.expected:type_name -> suodi.feed.v1.Revision
+	243, // 191: suodi.state.v1.RemoveUser.expected:type_name -> suodi.feed.v1.Revision
+	204, // 192: suodi.state.v1.PutReport.report:type_name -> suodi.state.v1.Report
+	243, // 193: suodi.state.v1.PutReport.expected:type_name -> suodi.feed.v1.Revision
+	243, // 194: suodi.state.v1.DeleteReport.expected:type_name -> suodi.feed.v1.Revision
+	203, // 195: suodi.state.v1.PutSpace.space:type_name -> suodi.state.v1.Space
+	243, // 196: suodi.state.v1.PutSpace.expected:type_name -> suodi.feed.v1.Revision
+	243, // 197: suodi.state.v1.DeleteSpace.expected:type_name -> suodi.feed.v1.Revision
+	205, // 198: suodi.state.v1.PutInvitation.invitation:type_name -> suodi.state.v1.Invitation
+	194, // 199: suodi.state.v1.PutSession.session:type_name -> suodi.state.v1.Token
+	200, // 200: suodi.state.v1.PutProvider.provider:type_name -> suodi.state.v1.Provider
+	243, // 201: suodi.state.v1.PutProvider.expected:type_name -> suodi.feed.v1.Revision
+	243, // 202: suodi.state.v1.DeleteProvider.expected:type_name -> suodi.feed.v1.Revision
+	97,  // 203: suodi.state.v1.PutApplicant.applicant:type_name -> suodi.state.v1.Applicant
+	243, // 204: suodi.state.v1.DeleteApplicant.expected:type_name -> suodi.feed.v1.Revision
+	199, // 205: suodi.state.v1.Applicant.account:type_name -> suodi.state.v1.Identity
+	202, // 206: suodi.state.v1.PutMail.mail:type_name -> suodi.state.v1.Mail
+	243, // 207: suodi.state.v1.PutMail.expected:type_name -> suodi.feed.v1.Revision
+	248, // 208: suodi.state.v1.PutDomainFile.file:type_name -> suodi.feed.v1.DomainFile
+	103, // 209: suodi.state.v1.TouchTokens.uses:type_name -> suodi.state.v1.TokenUse
+	207, // 210: suodi.state.v1.NoteRefused.refused:type_name -> suodi.state.v1.AuditEntity
+	0,   // 211: suodi.state.v1.ImportLinks.conflict:type_name -> suodi.state.v1.Conflict
+	108, // 212: suodi.state.v1.ImportLinks.links:type_name -> suodi.state.v1.ImportedLink
+	109, // 213: suodi.state.v1.ImportLinks.notes:type_name -> suodi.state.v1.RowNote
+	171, // 214: suodi.state.v1.ImportedLink.link:type_name -> suodi.state.v1.Link
+	243, // 215: suodi.state.v1.ImportedLink.expected:type_name -> suodi.feed.v1.Revision
+	2,   // 216: suodi.state.v1.EndImport.status:type_name -> suodi.state.v1.ImportStatus
+	113, // 217: suodi.state.v1.NoteHealth.checkups:type_name -> suodi.state.v1.Checkup
+	243, // 218: suodi.state.v1.Checkup.revision:type_name -> suodi.feed.v1.Revision
+	249, // 219: suodi.state.v1.LeaseVisits.claims:type_name -> suodi.feed.v1.LeaseClaim
+	250, // 220: suodi.state.v1.ReturnVisits.rests:type_name -> suodi.feed.v1.LeaseRest
+	119, // 221: suodi.state.v1.VisitCounter.returned:type_name -> suodi.state.v1.VisitRange
+	120, // 222: suodi.state.v1.VisitCounter.leases:type_name -> suodi.state.v1.VisitLease
+	171, // 223: suodi.state.v1.LinkVersion.link:type_name -> suodi.state.v1.Link
+	130, // 224: suodi.state.v1.PutMember.member:type_name -> suodi.state.v1.Member
+	131, // 225: suodi.state.v1.PutCluster.cluster:type_name -> suodi.state.v1.Cluster
+	129, // 226: suodi.state.v1.DeletionNotes.notes:type_name -> suodi.state.v1.DeletionNote
+	138, // 227: suodi.state.v1.PutBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	243, // 228: suodi.state.v1.PutBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	243, // 229: suodi.state.v1.PutBlocklistPart.after:type_name -> suodi.feed.v1.Revision
+	138, // 230: suodi.state.v1.EditBlocklist.list:type_name -> suodi.state.v1.Blocklist
+	243, // 231: suodi.state.v1.EditBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	136, // 232: suodi.state.v1.EditBlocklist.parts:type_name -> suodi.state.v1.PartEdit
+	135, // 233: suodi.state.v1.EditBlocklist.notes:type_name -> suodi.state.v1.BlockNote
+	243, // 234: suodi.state.v1.DeleteBlocklist.expected:type_name -> suodi.feed.v1.Revision
+	138, // 235: suodi.state.v1.ListChange.before:type_name -> suodi.state.v1.Blocklist
+	152, // 236: suodi.state.v1.PutWebhook.webhook:type_name -> suodi.state.v1.Webhook
+	243, // 237: suodi.state.v1.PutWebhook.expected:type_name -> suodi.feed.v1.Revision
+	243, // 238: suodi.state.v1.DeleteWebhook.expected:type_name -> suodi.feed.v1.Revision
+	166, // 239: suodi.state.v1.NoteDelivery.delivery:type_name -> suodi.state.v1.Delivery
+	166, // 240: suodi.state.v1.NoteDeliveries.deliveries:type_name -> suodi.state.v1.Delivery
+	163, // 241: suodi.state.v1.RemindLive.links:type_name -> suodi.state.v1.EventLink
+	243, // 242: suodi.state.v1.PutGroupMembers.expected:type_name -> suodi.feed.v1.Revision
+	238, // 243: suodi.state.v1.Webhook.authorship:type_name -> suodi.state.v1.Authorship
+	163, // 244: suodi.state.v1.Event.links:type_name -> suodi.state.v1.EventLink
+	161, // 245: suodi.state.v1.Event.all:type_name -> suodi.state.v1.EventSlugs
+	251, // 246: suodi.state.v1.NoteSitePaths.sites:type_name -> suodi.feed.v1.SitePaths
+	157, // 247: suodi.state.v1.PutSitemap.sitemap:type_name -> suodi.state.v1.Sitemap
+	165, // 248: suodi.state.v1.EventLink.slots:type_name -> suodi.state.v1.EventSlot
+	164, // 249: suodi.state.v1.EventLink.posts:type_name -> suodi.state.v1.EventPost
+	154, // 250: suodi.state.v1.Delivery.event:type_name -> suodi.state.v1.Event
+	168, // 251: suodi.state.v1.Result.outcomes:type_name -> suodi.state.v1.Outcome
+	1,   // 252: suodi.state.v1.Outcome.refusal:type_name -> suodi.state.v1.Refusal
+	243, // 253: suodi.state.v1.Outcome.revision:type_name -> suodi.feed.v1.Revision
+	171, // 254: suodi.state.v1.Outcome.link:type_name -> suodi.state.v1.Link
+	246, // 255: suodi.state.v1.Outcome.platform:type_name -> suodi.feed.v1.Platform
+	187, // 256: suodi.state.v1.Outcome.filter:type_name -> suodi.state.v1.Filter
+	212, // 257: suodi.state.v1.Outcome.identity:type_name -> suodi.state.v1.NodeIdentity
+	169, // 258: suodi.state.v1.Outcome.import:type_name -> suodi.state.v1.Import
+	252, // 259: suodi.state.v1.Outcome.leases:type_name -> suodi.feed.v1.Lease
+	245, // 260: suodi.state.v1.Outcome.click_positions:type_name -> suodi.feed.v1.ClickPosition
+	75,  // 261: suodi.state.v1.Outcome.order_import:type_name -> suodi.state.v1.OrderImport
+	2,   // 262: suodi.state.v1.Import.status:type_name -> suodi.state.v1.ImportStatus
+	170, // 263: suodi.state.v1.Import.ahead:type_name -> suodi.state.v1.RowSpan
+	253, // 264: suodi.state.v1.Link.filters:type_name -> suodi.feed.v1.FilterBinding
+	179, // 265: suodi.state.v1.Link.quota:type_name -> suodi.state.v1.Quota
+	180, // 266: suodi.state.v1.Link.routes:type_name -> suodi.state.v1.Route
+	181, // 267: suodi.state.v1.Link.split:type_name -> suodi.state.v1.Split
+	183, // 268: suodi.state.v1.Link.utm:type_name -> suodi.state.v1.Utm
+	184, // 269: suodi.state.v1.Link.deep_links:type_name -> suodi.state.v1.DeepLinks
+	185, // 270: suodi.state.v1.Link.preview:type_name -> suodi.state.v1.Card
+	176, // 271: suodi.state.v1.Link.live:type_name -> suodi.state.v1.Live
+	174, // 272: suodi.state.v1.Link.week:type_name -> suodi.state.v1.Week
+	220, // 273: suodi.state.v1.Link.page:type_name -> suodi.state.v1.LinkPage
+	175, // 274: suodi.state.v1.Week.entries:type_name -> suodi.state.v1.Entry
+	178, // 275: suodi.state.v1.Live.slots:type_name -> suodi.state.v1.Slot
+	177, // 276: suodi.state.v1.Live.former_topics:type_name -> suodi.state.v1.FormerTopic
+	182, // 277: suodi.state.v1.Split.targets:type_name -> suodi.state.v1.Share
+	253, // 278: suodi.state.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	254, // 279: suodi.state.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	255, // 280: suodi.state.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	188, // 281: suodi.state.v1.Filter.canary:type_name -> suodi.state.v1.Canary
+	49,  // 282: suodi.state.v1.Canary.trial:type_name -> suodi.state.v1.Trial
+	243, // 283: suodi.state.v1.Canary.started:type_name -> suodi.feed.v1.Revision
+	3,   // 284: suodi.state.v1.FilterEvent.what:type_name -> suodi.state.v1.Happened
+	49,  // 285: suodi.state.v1.FilterEvent.trial:type_name -> suodi.state.v1.Trial
+	193, // 286: suodi.state.v1.Chain.places:type_name -> suodi.state.v1.Place
+	195, // 287: suodi.state.v1.Token.session:type_name -> suodi.state.v1.Session
+	197, // 288: suodi.state.v1.User.roles:type_name -> suodi.state.v1.Role
+	198, // 289: suodi.state.v1.User.passkeys:type_name -> suodi.state.v1.Passkey
+	199, // 290: suodi.state.v1.User.identities:type_name -> suodi.state.v1.Identity
+	197, // 291: suodi.state.v1.User.former_roles:type_name -> suodi.state.v1.Role
+	201, // 292: suodi.state.v1.Provider.roles:type_name -> suodi.state.v1.GroupRole
+	197, // 293: suodi.state.v1.GroupRole.role:type_name -> suodi.state.v1.Role
+	197, // 294: suodi.state.v1.Invitation.role:type_name -> suodi.state.v1.Role
+	237, // 295: suodi.state.v1.Invitation.author:type_name -> suodi.state.v1.Author
+	7,   // 296: suodi.state.v1.AuditRecord.origin:type_name -> suodi.state.v1.Origin
+	243, // 297: suodi.state.v1.AuditRecord.revision:type_name -> suodi.feed.v1.Revision
+	207, // 298: suodi.state.v1.AuditRecord.entities:type_name -> suodi.state.v1.AuditEntity
+	243, // 299: suodi.state.v1.AuditEntity.before:type_name -> suodi.feed.v1.Revision
+	243, // 300: suodi.state.v1.AuditEntity.after:type_name -> suodi.feed.v1.Revision
+	213, // 301: suodi.state.v1.NodeIdentity.certificates:type_name -> suodi.state.v1.NodeCertificate
+	167, // 302: suodi.state.v1.CachedResult.result:type_name -> suodi.state.v1.Result
+	217, // 303: suodi.state.v1.PutKitUse.use:type_name -> suodi.state.v1.KitUse
+	243, // 304: suodi.state.v1.PutKitUse.expected:type_name -> suodi.feed.v1.Revision
+	243, // 305: suodi.state.v1.DeleteKitUse.expected:type_name -> suodi.feed.v1.Revision
+	221, // 306: suodi.state.v1.LinkPage.buttons:type_name -> suodi.state.v1.Button
+	236, // 307: suodi.state.v1.Campaign.reach:type_name -> suodi.state.v1.Reach
+	238, // 308: suodi.state.v1.Campaign.authorship:type_name -> suodi.state.v1.Authorship
+	223, // 309: suodi.state.v1.Campaign.recipients:type_name -> suodi.state.v1.ReportRecipients
+	224, // 310: suodi.state.v1.ReportRecipients.mail:type_name -> suodi.state.v1.MailRecipient
+	225, // 311: suodi.state.v1.ReportRecipients.webhooks:type_name -> suodi.state.v1.ChosenWebhook
+	231, // 312: suodi.state.v1.Partner.terms:type_name -> suodi.state.v1.PartnerTerms
+	238, // 313: suodi.state.v1.Partner.authorship:type_name -> suodi.state.v1.Authorship
+	233, // 314: suodi.state.v1.Commission.refunds:type_name -> suodi.state.v1.CommissionRefund
+	236, // 315: suodi.state.v1.SharedPage.reach:type_name -> suodi.state.v1.Reach
+	238, // 316: suodi.state.v1.SharedPage.authorship:type_name -> suodi.state.v1.Authorship
+	235, // 317: suodi.state.v1.Reach.places:type_name -> suodi.state.v1.ReachPlace
+	237, // 318: suodi.state.v1.Authorship.maker:type_name -> suodi.state.v1.Author
+	237, // 319: suodi.state.v1.Authorship.editor:type_name -> suodi.state.v1.Author
+	240, // 320: suodi.state.v1.PutWorker.worker:type_name -> suodi.state.v1.Worker
+	243, // 321: suodi.state.v1.PutWorker.expected:type_name -> suodi.feed.v1.Revision
+	243, // 322: suodi.state.v1.DeleteWorker.expected:type_name -> suodi.feed.v1.Revision
+	323, // [323:323] is the sub-list for method output_type
+	323, // [323:323] is the sub-list for method input_type
+	323, // [323:323] is the sub-list for extension type_name
+	323, // [323:323] is the sub-list for extension extendee
+	0,   // [0:323] is the sub-list for field type_name
 }
 
 func init() { file_state_statepb_state_proto_init() }
@@ -22101,6 +22373,8 @@ func file_state_statepb_state_proto_init() {
 		(*Operation_PutSitemapPart)(nil),
 		(*Operation_PutSitemap)(nil),
 		(*Operation_DeleteSitemap)(nil),
+		(*Operation_PutWorker)(nil),
+		(*Operation_DeleteWorker)(nil),
 	}
 	file_state_statepb_state_proto_msgTypes[189].OneofWrappers = []any{
 		(*Session_Token)(nil),
@@ -22112,7 +22386,7 @@ func file_state_statepb_state_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_state_statepb_state_proto_rawDesc), len(file_state_statepb_state_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   234,
+			NumMessages:   237,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
