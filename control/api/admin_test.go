@@ -349,6 +349,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/applicants": "get", "/v1/applicants/{id}": "delete", "/v1/applicants/{id}/approve": "post",
 		"/v1/guests/domains": "get", "/v1/guests/links": "post", "/v1/guests/qr/decode": "post",
 		"/v1/reports": "get post", "/v1/reports/{domain}/{slug}": "delete",
+		"/v1/workers": "get post", "/v1/workers/{name}": "get put delete",
 		"/v1/join-tokens": "get post", "/v1/join-tokens/{id}": "delete",
 		"/v1/identities": "get", "/v1/identities/{serial}/revoke": "post", "/v1/identities/{role}/{node}/revoke": "post",
 		"/v1/links/{domain}/{slug}/history": "get", "/v1/links/{domain}/{slug}/diff": "get", "/v1/links/{domain}/{slug}/undo": "post", "/v1/links/{domain}/{slug}/rename": "post",

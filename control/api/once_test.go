@@ -119,6 +119,7 @@ var notOnce = map[string]string{
 	"revoke-token": "is idempotent", "delete-join-token": "is idempotent",
 	"import-links": "resumes", "cancel-import": "is idempotent",
 	"edit-links": "resumes", "undo-edit": "resumes", "cancel-edit": "is idempotent",
+	"create-worker": "is shown once", "put-worker": "needs a worker", "revoke-worker": "needs a worker",
 	"remove-edge": "needs a lost edge",
 	"remove-node": "is idempotent", "transfer-leadership": "is idempotent", "set-voters": "is idempotent",
 	"finalize-cluster":   "is idempotent",

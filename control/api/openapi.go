@@ -58,6 +58,7 @@ var tagDescriptions = map[string]string{
 	"tokens":       "API tokens.",
 	"webhooks":     "URLs that events are sent to.",
 	"weeks":        "Links with a different destination for each day of the week.",
+	"workers":      "Edges that run as WebAssembly in somebody else's runtime. They follow changes within seconds, and wait=edges does not wait for them: its responses then have the header Suodi-Workers with their number.",
 }
 
 func tagsOf(spec *huma.OpenAPI) []string {

@@ -227,6 +227,12 @@ var scopeOf = map[string]need{
 	"remove-edge": administer,
 	"get-cluster": needs(auth.FleetRead, auth.Backup),
 
+	"list-workers":  readFleet,
+	"get-worker":    readFleet,
+	"create-worker": administer,
+	"put-worker":    administer,
+	"revoke-worker": administer,
+
 	"remove-node":         administer,
 	"transfer-leadership": administer,
 	"set-voters":          administer,

@@ -299,6 +299,12 @@ var rights = map[string]right{
 	"list-sessions":       {"", "self"},
 	"end-session":         {"", "self"},
 
+	"list-workers":  {"fleet:read", "no"},
+	"get-worker":    {"fleet:read", "no"},
+	"create-worker": {"admin", "no"},
+	"put-worker":    {"admin", "no"},
+	"revoke-worker": {"admin", "no"},
+
 	"create-join-token":  {"admin", "no"},
 	"list-join-tokens":   {"admin", "no"},
 	"delete-join-token":  {"admin", "no"},

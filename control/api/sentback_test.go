@@ -30,6 +30,7 @@ var objects = []struct{ path, method, make, body, change string }{
 	{"/v1/mail", "PUT", "/v1/mail", `{"host":"mail.example.com","from":"Suodi <links@example.com>"}`, `{"from":"Links <links@example.com>"}`},
 	{"/v1/spaces/{name}", "PUT", "/v1/spaces/brand", `{"title":"Brand"}`, `{"title":"Brands"}`},
 	{"/v1/users/{id}", "PUT", "/v1/users/anna@example.com", `{"name":"Anna","roles":[{"role":"editor"}]}`, `{"name":"Amy"}`},
+	{"/v1/workers/{name}", "POST", "/v1/workers", nearWorker, `{"domains":["b.example"]}`},
 	{"/v1/blocklists/{name}", "PUT", "/v1/blocklists/bad", "bad.example\n", `{"reason":"Known"}`},
 	{"/v1/trash/retention", "PUT", "/v1/trash/retention", `{"days":30}`, `{"days":31}`},
 	{"/v1/audit/retention", "GET", "/v1/audit/retention", "", `{"records":100000}`},
@@ -57,6 +58,8 @@ func TestSentBack(t *testing.T) {
 			path = "/v1/live-codes/go.example.com/live/slots/1"
 		case strings.Contains(o.path, "{slug}"):
 			path = "/v1/links/go.example.com/a"
+		case o.make == "/v1/workers":
+			path = "/v1/workers/near"
 		}
 		got := n.do("GET", path, "").want(200)
 		for _, method := range []string{"PUT", "PATCH"} {

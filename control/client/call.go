@@ -106,6 +106,9 @@ func (r *Response) ETag() string { return r.Header.Get("ETag") }
 // by commas.
 func (r *Response) EdgesBehind() string { return r.Header.Get("Suodi-Edges-Behind") }
 
+// HasWorkers reports of a change that waited for edges whether there are workers, which it did not wait for.
+func (r *Response) HasWorkers() bool { return r.Header.Get("Suodi-Workers") != "" }
+
 // Do sends a request and decodes the answer's JSON into result, unless that is nil.
 func (c *Client) Do(ctx context.Context, call Call, result any) (*Response, error) {
 	return c.retry(ctx, call, func(r *http.Request) (*Response, error) {

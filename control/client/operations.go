@@ -480,6 +480,21 @@ func (c *Client) CreateToken(ctx context.Context, r CreateTokenRequest) (*NewTok
 	return fetch[NewToken](ctx, c, Call{Method: http.MethodPost, Path: "/v1/tokens", Change: r.Change, Body: r.Body, Once: true})
 }
 
+// CreateWorkerRequest holds the parameters of CreateWorker.
+type CreateWorkerRequest struct {
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	Change      Change
+	Body        CreateWorkerInput
+}
+
+// CreateWorker is POST /v1/workers: create a worker and its token. There may be 100
+// workers.
+func (c *Client) CreateWorker(ctx context.Context, r CreateWorkerRequest) (*NewWorker, *Response, error) {
+	return fetch[NewWorker](ctx, c, Call{Method: http.MethodPost, Path: "/v1/workers", Change: r.Change, Body: r.Body, Once: true})
+}
+
 // DecodeGuestQRRequest holds the parameters of DecodeGuestQR.
 type DecodeGuestQRRequest struct {
 	Body Content
@@ -1998,6 +2013,17 @@ func (c *Client) GetWeekPicture(ctx context.Context, r GetWeekPictureRequest) (b
 	return c.Open(ctx, Call{Method: http.MethodGet, Path: "/v1/weeks/" + url.PathEscape(string(r.Domain)) + "/" + url.PathEscape(string(r.Slug)) + "/pictures/" + url.PathEscape(r.Picture), Accept: "*/*"})
 }
 
+// GetWorkerRequest holds the parameters of GetWorker.
+type GetWorkerRequest struct {
+	// Name of the worker: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+}
+
+// GetWorker is GET /v1/workers/{name}: get a worker.
+func (c *Client) GetWorker(ctx context.Context, r GetWorkerRequest) (*Worker, *Response, error) {
+	return fetch[Worker](ctx, c, Call{Method: http.MethodGet, Path: "/v1/workers/" + url.PathEscape(r.Name)})
+}
+
 // ImportConversionsRequest holds the parameters of ImportConversions.
 type ImportConversionsRequest struct {
 	// Store nothing, and say what would be imported.
@@ -2935,6 +2961,11 @@ func (c *Client) ListWeeks(ctx context.Context) (*ListWeeksResult, *Response, er
 	return fetch[ListWeeksResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/weeks"})
 }
 
+// ListWorkers is GET /v1/workers: list the workers.
+func (c *Client) ListWorkers(ctx context.Context) (*ListWorkersResult, *Response, error) {
+	return fetch[ListWorkersResult](ctx, c, Call{Method: http.MethodGet, Path: "/v1/workers"})
+}
+
 // LookUpDestinationRequest holds the parameters of LookUpDestination.
 type LookUpDestinationRequest struct {
 	// The link's domain.
@@ -3619,6 +3650,25 @@ func (c *Client) PutWeekPicture(ctx context.Context, r PutWeekPictureRequest) (*
 	return fetch[Link](ctx, c, Call{Method: http.MethodPut, Path: "/v1/weeks/" + url.PathEscape(string(r.Domain)) + "/" + url.PathEscape(string(r.Slug)) + "/entries/" + strconv.Itoa(r.Entry) + "/picture", IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
 }
 
+// PutWorkerRequest holds the parameters of PutWorker.
+type PutWorkerRequest struct {
+	// Name of the worker: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	// Fail with 412 unless this is the worker's current ETag.
+	IfMatch string
+	Change  Change
+	Body    WorkerFields
+}
+
+// PutWorker is PUT /v1/workers/{name}: change a worker's domains. The worker must
+// exist, and keeps its token.
+func (c *Client) PutWorker(ctx context.Context, r PutWorkerRequest) (*Worker, *Response, error) {
+	return fetch[Worker](ctx, c, Call{Method: http.MethodPut, Path: "/v1/workers/" + url.PathEscape(r.Name), IfMatch: r.IfMatch, Change: r.Change, Body: r.Body})
+}
+
 // ReadInvitationRequest holds the parameters of ReadInvitation.
 type ReadInvitationRequest struct {
 	Body ReadInvitationInput
@@ -3912,6 +3962,24 @@ type RevokeTokenRequest struct {
 // RevokeToken is DELETE /v1/tokens/{id}: revoke a token.
 func (c *Client) RevokeToken(ctx context.Context, r RevokeTokenRequest) (*Response, error) {
 	return c.Do(ctx, Call{Method: http.MethodDelete, Path: "/v1/tokens/" + url.PathEscape(r.ID), Change: r.Change}, nil)
+}
+
+// RevokeWorkerRequest holds the parameters of RevokeWorker.
+type RevokeWorkerRequest struct {
+	// Name of the worker: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	// true: check the request and change nothing. If it would be accepted, the response is
+	// 412 with the type urn:suodi:problem:dry-run.
+	SuodiDryRun bool
+	// Fail with 412 unless this is the worker's current ETag.
+	IfMatch string
+	Change  Change
+}
+
+// RevokeWorker is DELETE /v1/workers/{name}: revoke a worker. Edges refuse its token
+// from then on, and it is no longer listed.
+func (c *Client) RevokeWorker(ctx context.Context, r RevokeWorkerRequest) (*Response, error) {
+	return c.Do(ctx, Call{Method: http.MethodDelete, Path: "/v1/workers/" + url.PathEscape(r.Name), IfMatch: r.IfMatch, Change: r.Change}, nil)
 }
 
 // RollbackFilterRequest holds the parameters of RollbackFilter.

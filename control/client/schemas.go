@@ -386,6 +386,9 @@ type Canary struct {
 	// Id of the token that started it.
 	StartedBy string `json:"started_by"`
 	Version   int    `json:"version"`
+	// How many workers there are. They run a canary on a share of the visits within
+	// seconds, but not one on named edges; their visits are in no tally.
+	Workers int `json:"workers,omitempty"`
 }
 
 type CanaryFields struct {
@@ -900,6 +903,16 @@ type CreateShareInput struct {
 	Until *string `json:"until,omitempty"`
 }
 
+type CreateWorkerInput struct {
+	// Registered domains that its token may read.
+	Domains []string `json:"domains"`
+	// Lower-case letters, digits and -, starting with a letter.
+	Name string `json:"name"`
+	// If a worker of this name exists, give it these domains and a new token, which ends
+	// its old one. Without this, the request fails with 409.
+	ReplaceToken *bool `json:"replace_token,omitempty"`
+}
+
 type Customer struct {
 	// Other ids of the same person.
 	Also []string `json:"also,omitempty"`
@@ -1273,6 +1286,9 @@ type Edge struct {
 	Revision string `json:"revision"`
 	// Whether its data may have been out of date for 10 seconds or more.
 	Stale bool `json:"stale"`
+	// Whether it is new enough to supply workers; false also behind a relay that is too old
+	// to say.
+	SuppliesWorkers bool `json:"supplies_workers"`
 	// Version of suodi-edge that it runs.
 	Version string `json:"version"`
 	// Relays between the control node and the edge, starting at the control node; none: the
@@ -1711,6 +1727,9 @@ type Fleet struct {
 	// Edges that disappeared without being shut down properly, sorted by id. They are
 	// listed until they return or are removed, for 30 days at most.
 	Lost []LostEdge `json:"lost"`
+	// The edges that run as WebAssembly in somebody else's runtime, sorted by name. They
+	// follow changes within seconds, and are not waited for.
+	Workers []Worker `json:"workers"`
 }
 
 type Forecast struct {
@@ -2920,6 +2939,14 @@ type ListWeeksResult struct {
 	Weeks []Week `json:"weeks"`
 }
 
+type ListWorkersResult struct {
+	// Ids of the connected edges that are too old to supply workers, or are behind a relay
+	// that is too old to say.
+	OldEdges []string `json:"old_edges"`
+	// Sorted by name.
+	Workers []Worker `json:"workers"`
+}
+
 type ListedEntry struct {
 	// When it was added individually; null: it was uploaded with the list.
 	AddedAt *time.Time `json:"added_at"`
@@ -3372,6 +3399,12 @@ type NewToken struct {
 	User string `json:"user,omitempty"`
 	// Name of the user.
 	UserName string `json:"user_name,omitempty"`
+}
+
+type NewWorker struct {
+	// The worker's token. It is not shown again.
+	Token  string  `json:"token"`
+	Worker *Worker `json:"worker"`
 }
 
 type NodeStatus struct {
@@ -5283,4 +5316,41 @@ type WordLists struct {
 	Allow []string `json:"allow,omitempty"`
 	Guard []string `json:"guard,omitempty"`
 	Tags  []string `json:"tags,omitempty"`
+}
+
+type Worker struct {
+	// When it last asked for changes, which it only does while it has visits; absent: it
+	// has asked none of the connected edges since their processes started.
+	AskedAt   *time.Time `json:"asked_at,omitempty"`
+	CreatedAt time.Time  `json:"created_at"`
+	// Id of the user or token that created it.
+	CreatedBy string `json:"created_by"`
+	// Name of that user or token; absent: the name has been erased.
+	CreatedByName string `json:"created_by_name,omitempty"`
+	// Age of the data of its most recent instance, in seconds: it may lack changes that are
+	// newer; absent: as for asked_at.
+	DataAgeSeconds float64 `json:"data_age_seconds,omitempty"`
+	// The domains that its token may read, sorted.
+	Domains []string `json:"domains"`
+	// How many of these visits it handed on to an edge.
+	HandedOn int    `json:"handed_on"`
+	Name     string `json:"name"`
+	// Revision of the last change, in the form epoch.index.
+	Revision string `json:"revision"`
+	// The first eight bytes of the SHA-256 of its token, in hexadecimal.
+	TokenID   string    `json:"token_id"`
+	UpdatedAt time.Time `json:"updated_at"`
+	// Id of the user or token that last changed it.
+	UpdatedBy string `json:"updated_by"`
+	// Name of the user or token, even after removal; absent: the name has been erased.
+	UpdatedByName string `json:"updated_by_name,omitempty"`
+	// Version of the module that asked last.
+	Version string `json:"version,omitempty"`
+	// Visits that it has reported to the connected edges since their processes started.
+	Visits int `json:"visits"`
+}
+
+type WorkerFields struct {
+	// Registered domains that its token may read.
+	Domains []string `json:"domains"`
 }

@@ -12,7 +12,7 @@ import (
 // reasons that a pause does not end, such as that no edge is connected.
 var once = map[string]bool{
 	"create-invitation": true, "create-token": true, "rotate-token": true, "create-join-token": true, "explain-link": true, "transfer-leadership": true,
-	"import-links": true, "edit-links": true, "undo-edit": true,
+	"import-links": true, "edit-links": true, "undo-edit": true, "create-worker": true,
 }
 
 // safe are operations that change nothing although their method is not GET.

@@ -48,6 +48,7 @@ type canaryBody struct {
 	Version   int       `json:"version"`
 	StartedAt time.Time `json:"started_at" doc:"When it was started, or its share of visits last changed."`
 	StartedBy string    `json:"started_by" doc:"Id of the token that started it."`
+	Workers   int       `json:"workers,omitempty" doc:"How many workers there are. They run a canary on a share of the visits within seconds, but not one on named edges; their visits are in no tally."`
 }
 
 type haltedBody struct {
@@ -224,6 +225,11 @@ func (s *Service) showFilter(r raftstore.Reader, filter state.Filter, chain stat
 		Params:   map[string]abi.Param{},
 		Revision: filter.Revision,
 		Edges:    []filterOnEdge{},
+	}
+	if body.Canary != nil {
+		if body.Canary.Workers, err = state.CountWorkers(r); err != nil {
+			return filterBody{}, err
+		}
 	}
 	for _, number := range filter.GetHistory() {
 		body.History = append(body.History, int(number))

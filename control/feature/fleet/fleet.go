@@ -31,6 +31,7 @@ type edgeBody struct {
 	LagSeconds   float64  `json:"lag_seconds" doc:"Age of the oldest change that it has not acknowledged, in seconds; 0: it is up to date."`
 	Stale        bool     `json:"stale" doc:"Whether its data may have been out of date for 10 seconds or more."`
 	Relay        bool     `json:"relay" doc:"Whether it relays the feed to other edges."`
+	Supplies     bool     `json:"supplies_workers" doc:"Whether it is new enough to supply workers; false also behind a relay that is too old to say."`
 	IOUring      bool     `json:"io_uring" doc:"Whether it handles visitors' connections with io_uring, which takes fewer system calls."`
 	Node         string   `json:"node" doc:"The control node that it follows, directly or through relays."`
 	Via          []string `json:"via" doc:"Relays between the control node and the edge, starting at the control node; none: the edge follows it directly."`
@@ -63,6 +64,8 @@ type fleetBody struct {
 
 	Edges []edgeBody `json:"edges" doc:"The edges connected to any node of the cluster that responds, directly or through relays, sorted by id."`
 	Lost  []lostEdge `json:"lost" doc:"Edges that disappeared without being shut down properly, sorted by id. They are listed until they return or are removed, for 30 days at most."`
+
+	Workers []workerBody `json:"workers" doc:"The edges that run as WebAssembly in somebody else's runtime, sorted by name. They follow changes within seconds, and are not waited for."`
 }
 
 // lostEdge is an edge that is not connected any more.
@@ -137,6 +140,10 @@ func (s *Service) readFleet(ctx context.Context) (*fleetBody, <-chan struct{}, e
 		return nil, nil, err
 	}
 	connected := s.Backend.Edges()
+	workers, err := s.readWorkers(ctx, s.Backend.ReadLocal, connected)
+	if err != nil {
+		return nil, nil, err
+	}
 	connections := map[string]int{}
 	for _, edge := range connected {
 		connections[edge.ID]++
@@ -148,6 +155,7 @@ func (s *Service) readFleet(ctx context.Context) (*fleetBody, <-chan struct{}, e
 		Certificates: slices.DeleteFunc(certificates, isInOrder),
 		Edges:        []edgeBody{},
 		Lost:         slices.DeleteFunc(lost, isBack),
+		Workers:      workers,
 	}
 	now := time.Now()
 	for _, edge := range connected {
@@ -185,6 +193,7 @@ func showEdge(edge *feed.Edge, head link.Revision, now time.Time) edgeBody {
 		ConnectedAt:     edge.ConnectedAt.UTC(),
 		Revision:        edge.Revision,
 		Relay:           edge.Relay,
+		Supplies:        edge.Level >= feed.LevelWorkers,
 		IOUring:         edge.IOUring,
 		Node:            edge.Node,
 		Via:             append([]string{}, edge.Via...),

@@ -24,6 +24,7 @@ func (s *Service) Register(to *endpoint.Operations) {
 	s.registerIdentities(to)
 	s.registerAuditLog(to)
 	s.registerFleet(to)
+	s.registerWorkers(to)
 	if s.nodes != nil {
 		s.registerCluster(to)
 	}

@@ -53,12 +53,16 @@ func (s *Service) watchFleet(ctx context.Context, send sse.Sender) {
 	}
 }
 
-// withoutLag returns the fleet without LagSeconds, which changes with time alone.
+// withoutLag returns the fleet without LagSeconds and DataAgeSeconds, which change with time alone.
 func (f *fleetBody) withoutLag() fleetBody {
 	fleet := fleetBody{Head: f.Head, Certificates: f.Certificates, Lost: f.Lost}
 	for _, edge := range f.Edges {
 		edge.LagSeconds = 0
 		fleet.Edges = append(fleet.Edges, edge)
+	}
+	for _, worker := range f.Workers {
+		worker.DataAgeSeconds = nil
+		fleet.Workers = append(fleet.Workers, worker)
 	}
 	return fleet
 }
