@@ -39,6 +39,7 @@ import (
 	"suodi/control/cli/usage"
 	"suodi/control/cli/webhooks"
 	"suodi/control/cli/weeks"
+	"suodi/control/cli/workers"
 	"suodi/control/cluster"
 )
 
@@ -160,6 +161,7 @@ Exit codes: 0 success, 1 failure, 2 invalid command line.`)
 		fleet.Command(
 			c,
 		),
+		workers.Command(c),
 		clusters.Command(c, up.InviteCommand(c), up.JoinCommand(c)),
 		clusters.BackupsCommand(c),
 		ops.Command(c),

@@ -22,6 +22,8 @@ type Line struct {
 	keys        sync.Mutex
 	changes     int    // number of changes that got a key
 	ca          string // --ca
+
+	toldOfWorkers sync.Once
 }
 
 // Version is the program's version.

@@ -117,6 +117,9 @@ func printFilter(c *command.Line, got *client.Response, f *client.Filter) error 
 		in += fmt.Sprintf(", version %d is staged; `suodi filter promote %s` activates it", f.Staged, f.Name)
 	}
 	c.Say("%s: %s", f.Name, in)
+	if note := canaryOnWorkers(f.Canary); note != "" {
+		c.Say("%s: %s", f.Name, note)
+	}
 	if f.Halted != nil {
 		c.Say("%s: %s", f.Name, output.Printable(describeHalt(f.Halted)))
 	}

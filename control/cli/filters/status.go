@@ -81,6 +81,7 @@ func showFilter(c *command.Line, f *client.Filter) error {
 		{"active", inForce(f)},
 		{"runs", runs(f)},
 		{"canary", cmp.Or(describeCanary(f.Canary), describeHalt(f.Halted))},
+		{"workers", canaryOnWorkers(f.Canary)},
 		{"staged", staged},
 		{"note", f.Note},
 		{"edges", onEdges(f)},
@@ -134,6 +135,17 @@ func describeCanary(c *client.Canary) string {
 	}
 	return fmt.Sprintf("version %d on %s, started %s by %s; halted if its share of failed visits exceeds the active version's by %s or a verdict's share differs by %s, after at least %s",
 		c.Version, on, output.Time(c.StartedAt), c.StartedBy, output.Percent(c.MaxFailures*100), output.Percent(c.MaxChange*100), output.Count(c.MinVisits, "visit"))
+}
+
+// canaryOnWorkers says what workers do with a canary; it is empty if there is none of either.
+func canaryOnWorkers(c *client.Canary) string {
+	switch {
+	case c == nil || c.Workers == 0:
+		return ""
+	case len(c.Edges) > 0:
+		return "a canary on named edges does not run on workers"
+	}
+	return "workers run the canary within seconds, but their visits are not counted in its figures, and cannot halt it"
 }
 
 // statusRows returns a row for each version on each edge, and the sum for

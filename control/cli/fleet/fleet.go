@@ -12,6 +12,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
+	"suodi/control/cli/workers"
 	"suodi/control/client"
 )
 
@@ -28,6 +29,8 @@ and relays that it is connected through, and any problems.
 An edge that disappears without being shut down properly is listed as lost, with the time
 when it was last connected, for 30 days or until it returns. To remove it from the list,
 use suodi fleet remove.
+
+Workers are listed below the edges, as suodi worker list shows them.
 
 With --watch, the list stays on the screen and is kept up to date. If the output is not a
 terminal, the list is printed again after each change; with --json, as a single line each
@@ -65,6 +68,22 @@ that, revoke its certificates with suodi cluster revoke.`,
 }
 
 func showFleet(c *command.Line, fleet *client.Fleet) error {
+	if err := showEdges(c, fleet); err != nil || len(fleet.Workers) == 0 {
+		return err
+	}
+	var oldEdges []string
+	for i := range fleet.Edges {
+		if !fleet.Edges[i].SuppliesWorkers {
+			oldEdges = append(oldEdges, fleet.Edges[i].ID)
+		}
+	}
+	if _, err := fmt.Fprintln(c.Stdout); err != nil {
+		return err
+	}
+	return workers.Show(c, fleet.Workers, oldEdges)
+}
+
+func showEdges(c *command.Line, fleet *client.Fleet) error {
 	for i := range fleet.Certificates {
 		cert := &fleet.Certificates[i]
 		why := "it has expired and is being renewed"
