@@ -193,11 +193,17 @@ func importFile(t *testing.T, s *system, p *page) {
 }
 
 // operate checks the fleet page and the settings, and creates a read-only token, which sees none of this.
-func operate(t *testing.T, _ *system, p *page) {
+func operate(t *testing.T, s *system, p *page) {
 	p.signIn(token)
+	s.send("POST", "/v1/workers", `{"name":"near","domains":["127.0.0.1"]}`)
 	p.goTo("/fleet")
 	p.sees("Everything is working|一切正常")
+	p.sees("never asked|还没有同步过")
 	p.holds("fleet-" + p.name)
+	p.press("Revoke|撤销")
+	p.sees("Revoke the worker near?|撤销 Worker near？")
+	p.press("Revoke|撤销")
+	p.misses("never asked|还没有同步过")
 	p.goTo("/fleet/audit")
 	p.sees("127.0.0.1/")
 	asked := `performance.getEntriesByType('resource').filter((e) => e.name.includes('/v1/audit')).length`

@@ -13,6 +13,7 @@
 	import { measured } from './measured';
 	import { resultsWords as hintWords } from '../../subjects/results/words';
 	import { fleetWords as w } from './words';
+	import Workers from './Workers.svelte';
 
 	/** Interval between updates of the control nodes, in ms; edges are pushed. */
 	const refreshInterval = 5000;
@@ -24,6 +25,7 @@
 	let edges: Edge[] | undefined = $state.raw();
 	let cluster: Schemas['ClusterStatus'] | undefined = $state.raw();
 	let gone: Schemas['LostEdge'][] = $state.raw([]);
+	let workers: Schemas['WorkerBody'][] = $state.raw([]);
 	let certificates: Schemas['ManagedCertificate'][] = $state.raw([]);
 	/** What servers do not let the figures say. */
 	let hints: Schemas['ClickHint'][] = $state.raw([]);
@@ -70,6 +72,7 @@
 			edges = fleet.edges ?? [];
 			certificates = fleet.certificates ?? [];
 			gone = fleet.lost ?? [];
+			workers = fleet.workers ?? [];
 			connected = true;
 		};
 		const reconnect = () => (retry = setTimeout(() => (session.expired ? reconnect() : listen()), retryDelay));
@@ -202,6 +205,10 @@
 		</table>
 	</section>
 
+	{#if workers.length}
+		<section><Workers {workers} {edges} /></section>
+	{/if}
+
 	<section>
 		<h2>{w().nodes}</h2>
 		<table>
@@ -282,34 +289,35 @@
 		display: grid;
 		gap: 0.75rem;
 	}
-	table {
+	/* The tables' rules are also for that of the workers. */
+	section :global(table) {
 		width: 100%;
 		margin-top: 0.5rem;
 		border-collapse: collapse;
 	}
-	th {
+	section :global(th) {
 		padding: 0.5rem 0.75rem 0.5rem 0;
 		color: var(--soft);
 		font-weight: 400;
 		text-align: start;
 		white-space: nowrap;
 	}
-	td {
+	section :global(td) {
 		height: 2.75rem;
 		padding: 0.25rem 0.75rem 0.25rem 0;
 		border-top: 1px solid var(--line);
 	}
-	tbody tr:last-child td {
+	section :global(tbody tr:last-child td) {
 		border-bottom: 1px solid var(--line);
 	}
-	tbody tr:hover {
+	section :global(tbody tr:hover) {
 		background: var(--card);
 	}
-	.n {
+	section :global(.n) {
 		text-align: end;
 		white-space: nowrap;
 	}
-	.wide {
+	section :global(.wide) {
 		padding-inline-start: 1.25rem;
 	}
 	@media (max-width: 719px) {
@@ -318,22 +326,22 @@
 			grid-template-columns: 1fr 1fr;
 			gap: 1rem;
 		}
-		.wide {
+		section :global(.wide) {
 			display: none;
 		}
-		th,
-		td {
+		section :global(th),
+		section :global(td) {
 			padding-inline-end: 0.5rem;
 			font: var(--second);
 		}
-		th:last-child,
-		td:last-child {
+		section :global(th:last-child),
+		section :global(td:last-child) {
 			padding-inline-end: 0;
 		}
-		td:first-child {
+		section :global(td:first-child) {
 			min-width: 5rem;
 		}
-		td.n {
+		section :global(td.n) {
 			overflow-wrap: normal;
 			white-space: normal;
 		}

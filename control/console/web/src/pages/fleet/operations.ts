@@ -115,6 +115,7 @@ const things: Record<string, string> = {
 	voters: '投票节点数',
 	webhook: '通知',
 	'week-picture': '排期图片',
+	worker: 'Worker',
 };
 
 const sums: Record<string, string> = {

@@ -74,6 +74,9 @@
 			{/each}
 		</ul>
 		<p class="second">{w().ends(trial.max_change ?? 0.1, trial.max_failures ?? 0.01)}</p>
+		{#if trial.workers}
+			<p class="second">{trial.edges?.length ? w().notOnWorkers : w().onWorkers}</p>
+		{/if}
 		<div class="decide">
 			<Button kind="main" busy={busy === 'promote'} onclick={onpromote}>{w().forAll}</Button>
 			<Button kind="second" icon="undo" busy={busy === 'back'} onclick={onback}>{w().undo}</Button>

@@ -79,6 +79,9 @@ export const rulesWords = words({
 		},
 		ends: (change: number, failures: number) =>
 			`The trial ends automatically if any of these shares differs by more than ${Math.round(change * 100)} percentage points between the versions, or if the new version fails on ${percent(failures)} more of its visits.`,
+		onWorkers:
+			'Workers follow within seconds and are not waited for. Their visits are not counted here, and cannot end the trial.',
+		notOnWorkers: 'A trial on named edges does not run on workers.',
 		forAll: 'Use for everyone',
 		undo: 'Undo',
 		promoted: (v: number) => `Version ${v} is now used for everyone`,
@@ -209,6 +212,8 @@ export const rulesWords = words({
 		shares: { passed: '不决定', allowed: '放行', guided: '提示', routed: '跳转', denied: '拒绝', failed: '出错' },
 		ends: (change: number, failures: number) =>
 			`比例变化超过 ${Math.round(change * 100)} 个百分点，或出错多 ${percent(failures)}，就自动撤回。`,
+		onWorkers: 'Worker 会在几秒内跟上，这里不等它。它的访问不计入上面的数字，也不会触发自动撤回。',
+		notOnWorkers: '指定了节点的试用不在 Worker 上运行。',
 		forAll: '全量生效',
 		undo: '撤回',
 		promoted: (v: number) => `第 ${v} 版已全量生效`,
