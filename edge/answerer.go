@@ -11,6 +11,7 @@ import (
 	"suodi/edge/clicks"
 	"suodi/edge/sales"
 	"suodi/edge/site"
+	"suodi/edge/supply"
 )
 
 // newAnswerer connects package answer with the edge's parts.
@@ -25,6 +26,7 @@ func (s *Server) newAnswerer() *answer.Answerer {
 		Countries:      countries{s.country},
 		Filters:        s.host,
 		Classifier:     s.classifier,
+		Supply:         s.supply,
 		LogEvery:       s.config.AccessSample,
 		Proxies:        s.config.Proxies,
 		ProxyProtocol:  s.config.ProxyProtocol,
@@ -42,7 +44,21 @@ func (s *Server) newAnswerer() *answer.Answerer {
 	if s.config.TLS != "" {
 		config.TLSPort = s.tlsPort
 	}
-	return answer.New(config)
+	answerer := answer.New(config)
+	s.supply.Use(answerer, config.Clicks)
+	return answerer
+}
+
+// newSupply returns what serves workers.
+func (s *Server) newSupply() *supply.Supply {
+	return supply.New(supply.Config{
+		Table:      s.table,
+		Settings:   &s.settings,
+		Classifier: s.classifier,
+		Countries:  countries{s.country},
+		Now:        s.clock.Now,
+		Logger:     s.loggerOf("supply"),
+	})
 }
 
 // newOrigins returns what passes requests to the origins of sites.

@@ -31,6 +31,7 @@ var _ interface {
 	feed.Observer
 	feed.ClickWaiter
 	feed.AddressTrier
+	feed.Supplier
 } = (*reporter)(nil)
 
 // Boot implements feed.Reporter.
@@ -119,3 +120,6 @@ func (r *reporter) WaitingClicks(ctx context.Context, subjects []shared.Subject)
 	}
 	return r.server.clicks.Waiting(ctx, subjects)
 }
+
+// Workers implements feed.Supplier.
+func (r *reporter) Workers() []*feedpb.WorkerReport { return r.server.supply.Reports() }

@@ -26,6 +26,7 @@ import (
 	"suodi/edge/replica"
 	"suodi/edge/sales"
 	"suodi/edge/site"
+	"suodi/edge/supply"
 	"suodi/edge/table"
 	"suodi/wasm"
 	"suodi/wasm/visit"
@@ -54,6 +55,7 @@ type Server struct {
 	clicks    *clicks.Recorder // nil: clicks are off, and none are left to send
 	sales     *sales.Queue
 	missing   *missing.Tally
+	supply    *supply.Supply
 	log       *accessLog // nil: no access log
 	metrics   *metrics
 	registry  *prometheus.Registry

@@ -111,6 +111,7 @@ func (s *Server) prepare() error {
 		Wait:   s.config.LeaseWait,
 		Logger: s.loggerOf("leases"),
 	})
+	s.supply = s.newSupply()
 	if err := s.openReplica(); err != nil {
 		return err
 	}
@@ -193,6 +194,7 @@ func (s *Server) openReplica() (err error) {
 		Leases:       s.leases,
 		Certificates: s.certs,
 		Identity:     s.identity,
+		Watcher:      s.supply,
 		Step:         s.installStep,
 		Logger:       s.loggerOf("replica"),
 	})

@@ -7,8 +7,6 @@ import (
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
-
-	"suodi/wasm/meter"
 )
 
 // engine says which runtime a module runs in. Modules of different trust do not share a
@@ -34,14 +32,18 @@ type engines [engineCount]wazero.Runtime
 
 // openEngines makes the runtimes. It panics, as wazero does, where wazero has
 // no compiler for the machine.
-func openEngines(ctx context.Context, limits meter.Limits) (*engines, error) {
+func openEngines(ctx context.Context, config Config) (*engines, error) {
+	limits, kind := config.Meter.Limits, wazero.NewRuntimeConfigCompiler
+	if config.Interpret {
+		kind = wazero.NewRuntimeConfigInterpreter
+	}
 	e := &engines{}
 	for i := range e {
 		pages := limits.MemoryPages
 		if engine(i) == engineGo {
 			pages = limits.GoMemoryPages
 		}
-		e[i] = wazero.NewRuntimeWithConfig(ctx, wazero.NewRuntimeConfigCompiler().
+		e[i] = wazero.NewRuntimeWithConfig(ctx, kind().
 			WithCoreFeatures(api.CoreFeaturesV2).
 			WithMemoryLimitPages(uint32(pages)))
 	}

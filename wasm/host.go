@@ -29,6 +29,8 @@ type Config struct {
 	// Go admits modules of class go. They have 50 times the fuel, and while this
 	// process's garbage collector waits for such a call to end, so do all visits.
 	Go bool
+	// Interpret runs filters in an interpreter, where no code can be made: they take some ten times as long.
+	Interpret bool
 	// Trip says when a filter that breaks is tripped.
 	Trip TripLimits
 	// Unlimited says that no limit of a filter is ever reached, as for visits of some time ago.
@@ -83,7 +85,7 @@ type Host struct {
 var ErrClosed = errors.New("filter host is closed")
 
 // NewHost returns a host with an empty chain, to be closed. It fails where wazero has no
-// compiler for the machine, since an interpreter could not keep the time limits.
+// compiler for the machine, unless Config.Interpret accepts that the time limits are not kept.
 func NewHost(config Config) (host *Host, err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -98,7 +100,7 @@ func NewHost(config Config) (host *Host, err error) {
 	if !config.Unlimited {
 		h.now = config.Now
 	}
-	if h.engines, err = openEngines(h.ctx, config.Meter.Limits); err != nil {
+	if h.engines, err = openEngines(h.ctx, config); err != nil {
 		return nil, err
 	}
 	for i := range h.slots {

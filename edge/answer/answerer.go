@@ -50,6 +50,9 @@ func New(config Config) *Answerer {
 // Answer answers a request. It may wait for a password to be checked or for a lease. The visit then begins again, so
 // that it occupies no slot while it waits.
 func (a *Answerer) Answer(request *Request, response *Response) {
+	if a.supplies(request, response) {
+		return
+	}
 	var past history
 	for {
 		next := a.answerOnce(request, response, &past, nil)

@@ -58,6 +58,10 @@ func (v *visit) describeClick(result click.Outcome, status int, key []byte) *cli
 	c := &v.buffers.click
 	c.Time = v.config.Clock.At(v.request.Received).Unix()
 	c.Address = v.client().As16()
+	c.Country = [2]byte{}
+	if v.request.Place != nil {
+		c.Country = v.request.Place.Country
+	}
 	c.Status = uint16(status)
 	c.Outcome = result
 	c.Platform, c.OS, c.Device = facts.Platform, facts.OS, facts.Device

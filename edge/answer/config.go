@@ -29,6 +29,8 @@ type Config struct {
 
 	Clicks Clicks // nil: clicks are not counted
 
+	Supply Supply // nil: no worker is served
+
 	AccessLog AccessLog // nil: visits are not logged
 	LogEvery  int       // one visit in this many is logged; default 1
 

@@ -23,6 +23,7 @@
 //   - Only forward.go and placeholder.go compose targets: scheme and host are the link's, whatever the visitor sent.
 //   - address.go finds old addresses, and chain.go leads visitors past links that only lead to others.
 //   - origin.go has what differs on a site, a domain with an origin: what nothing else answers is passed there.
+//   - worker.go has what workers and the edges that supply them need.
 //   - click.go decides which visits count as clicks, and counts.go counts all of them for metrics.
 //
 // # Slots

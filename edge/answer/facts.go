@@ -95,7 +95,12 @@ func (v *visit) gatherHashes(need abi.Facts) (present bool) {
 // gatherPlace fills in country, region and network.
 func (v *visit) gatherPlace() {
 	facts := &v.slot.Visit
-	place := v.config.Countries.Place(facts.IP)
+	var place Place
+	if v.request.Place != nil {
+		place = *v.request.Place
+	} else {
+		place = v.config.Countries.Place(facts.IP)
+	}
 	facts.Country, facts.Region, facts.ASN = place.Country, place.Region, place.ASN
 	if assumed := v.assumed().GetCountry(); assumed != "" {
 		copy(facts.Country[:], strings.ToUpper(assumed))

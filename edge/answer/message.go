@@ -33,6 +33,11 @@ type Request struct {
 	// Affinity selects the slot that is tried first. Requests of one connection or thread should have the same.
 	Affinity uint64
 
+	// IsOfWorker says that a worker has received it. Place is then where its runtime says that the visitor is; nil: it
+	// does not say.
+	IsOfWorker bool
+	Place      *Place
+
 	isRepeated bool // the rate limits have counted it
 	isMissing  bool // the origin has answered it with 404 or 410
 }

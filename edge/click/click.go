@@ -15,6 +15,7 @@ import (
 type Click struct {
 	Time      int64    // Unix seconds, cluster time
 	Address   [16]byte // the visitor's, untruncated; IPv4 as ::ffff:a.b.c.d
+	Country   [2]byte  // as a worker's runtime knows it; zero: it follows from the address
 	Status    uint16
 	Outcome   Outcome
 	Bot       visit.BotReason // visit.NotABot: a person

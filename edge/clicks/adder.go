@@ -114,7 +114,7 @@ func (a *adder) add(c *storedClick, from *segment) {
 	if !found || len(name) == 0 || a.site.Uncounted(c.Address) {
 		return
 	}
-	at, agent, place := a.enter(name, c.Time), a.visitors.agent(c, from, &a.texts), a.visitors.place(c.Address, &a.texts)
+	at, agent, place := a.enter(name, c.Time), a.visitors.agent(c, from, &a.texts), a.visitors.place(&c.Click, &a.texts)
 	visitor := uint32(0)
 	if c.Bot == visit.NotABot {
 		visitor = visitorOf(at.day.key, c.Address, agent)

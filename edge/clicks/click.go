@@ -37,6 +37,7 @@ const (
 	offKey       = 44
 	offUserAgent = 46
 	offQuery     = 48
+	offCountry   = 50
 	offAgentAt   = 52
 	offTexts     = 56
 
@@ -71,6 +72,7 @@ func putRecord(c *Click, b []byte, seed, agentAt uint32) {
 	binary.LittleEndian.PutUint16(b[offUserAgent:], uint16(len(userAgent)))
 	binary.LittleEndian.PutUint32(b[offAgentAt:], agentAt)
 	binary.LittleEndian.PutUint16(b[offQuery:], uint16(len(c.Query)))
+	copy(b[offCountry:], c.Country[:])
 	at := offTexts
 	at += copy(b[at:], c.Key)
 	at += copy(b[at:], userAgent)
@@ -94,6 +96,7 @@ func (c *storedClick) get(b []byte) bool {
 		Status: binary.LittleEndian.Uint16(b[offStatus:]), Outcome: click.Outcome(b[offOutcome]), Bot: visit.BotReason(b[offBot]),
 		Platform: b[offPlatform], OS: b[offOS], Device: abi.Device(b[offDevice]), Route: b[offRoute], Share: b[offShare],
 	}
+	c.Country = [2]byte(b[offCountry:])
 	rest := b[offTexts:]
 	for _, text := range [...]struct {
 		to     *[]byte

@@ -58,7 +58,7 @@
 //	    44    2 link key's length
 //	    46    2 user agent's length
 //	    48    2 query's length
-//	    50    2 0
+//	    50    2 country, as a worker's runtime knows it; 0: that of the address
 //	    52    4 offset of the record that has the user agent; 0: this one
 //	    56      link key, user agent, referrer, language, query; padded with 0
 //

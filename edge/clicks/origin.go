@@ -12,7 +12,7 @@ func Origin(c *Click, site Site) *clicks.Origin {
 	c.Truncate()
 	domain, slug, _ := bytes.Cut(c.Key, []byte{0})
 	o := &clicks.Origin{At: c.Time, Link: link.Key{Domain: link.Domain(domain), Slug: link.Slug(slug)}}
-	if country, region := site.Place(c.Address); country != [2]byte{'Z', 'Z'} {
+	if country, region := placeOf(c, site); country != [2]byte{'Z', 'Z'} {
 		o.Values[clicks.Country] = string(country[:])
 		if len(region) > 0 {
 			o.Values[clicks.Region] = string(country[:]) + "-" + string(region)

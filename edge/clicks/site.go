@@ -25,3 +25,12 @@ type Site interface {
 	// Uncounted reports whether clicks from an address are excluded.
 	Uncounted(address [16]byte) bool
 }
+
+// placeOf returns the country and region of a click. What a worker's runtime says of the country comes first.
+func placeOf(c *Click, site Site) (country [2]byte, region []byte) {
+	country, region = site.Place(c.Address)
+	if c.Country != [2]byte{} && c.Country != country {
+		return c.Country, nil
+	}
+	return country, region
+}

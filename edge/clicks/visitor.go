@@ -64,9 +64,9 @@ func (v *visitors) agent(c *storedClick, from *segment, texts *texts) *agent {
 	return known
 }
 
-// place returns the place of an address.
-func (v *visitors) place(address [16]byte, texts *texts) place {
-	country, region := v.site.Place(address)
+// place returns the place of a click.
+func (v *visitors) place(c *Click, texts *texts) place {
+	country, region := placeOf(c, v.site)
 	if country == [2]byte{'Z', 'Z'} {
 		return place{}
 	}

@@ -54,7 +54,10 @@ func partsIn(bucket uint32) parts {
 }
 
 // Refresh rebuilds everything from the table, as is needed after another process has changed it.
-func (r *Replica) Refresh() { r.refresh(allParts) }
+func (r *Replica) Refresh() {
+	r.refresh(allParts)
+	r.noteReplaced()
+}
 
 // quickInstall is how long a change of filters may hold up later changes. Modules of class go take 10 s and more to
 // compile.

@@ -17,6 +17,7 @@ import (
 	"suodi/control/protocol/sealing"
 	"suodi/edge/answer"
 	"suodi/edge/cert"
+	"suodi/edge/listbucket"
 	"suodi/edge/table"
 	"suodi/wasm"
 	"suodi/wasm/filters"
@@ -42,6 +43,9 @@ type Config struct {
 	Certificates *cert.Store    // nil: the edge does not serve TLS
 	Identity     *identity.Keys // nil: the edge has not joined a cluster
 
+	// Watcher is told of changes once they are in force; nil: nobody is.
+	Watcher Watcher
+
 	// Step is called before filters or lists are put in force, which waits for it; nil outside of tests.
 	Step func(name string)
 
@@ -59,6 +63,14 @@ type Leases interface {
 	Changed(key []byte)
 	Deleted(key []byte)
 	AllChanged()
+}
+
+// Watcher follows a replica. Its methods do not wait.
+type Watcher interface {
+	// Changed tells of one change.
+	Changed(delta *feedpb.Delta)
+	// Replaced says that anything may have changed.
+	Replaced()
 }
 
 // Replica implements feed.Replica, whose methods are called from one goroutine at a time, and the optional interfaces
@@ -94,7 +106,7 @@ type Replica struct {
 	filterStatuses []*feedpb.FilterStatus
 	routingErr     error           // why the active domains or catalog are outdated
 	chainErr       error           // why the active filters are outdated
-	staleLists     map[string]bool // by the names that listOf returns
+	staleLists     map[string]bool // by the names that listbucket.ListOf returns
 }
 
 // Open returns a replica with what the table holds in force.
@@ -212,7 +224,7 @@ func (r *Replica) Delta(delta *feedpb.Delta) error {
 		case isLink:
 			r.config.Leases.Changed(entry.GetKey())
 		case entry.GetBucket() == feed.BucketBlocked:
-			changedLists[listOf(string(entry.GetKey()))] = true
+			changedLists[listbucket.ListOf(string(entry.GetKey()))] = true
 		default:
 			changed |= partOf(entry)
 		}
@@ -221,6 +233,9 @@ func (r *Replica) Delta(delta *feedpb.Delta) error {
 		r.refreshLists(changedLists)
 	}
 	r.refresh(changed)
+	if r.config.Watcher != nil {
+		r.config.Watcher.Changed(delta)
+	}
 	return nil
 }
 
@@ -237,6 +252,13 @@ func (r *Replica) Repaired(bucket uint16) {
 	r.repaired.Add(1)
 	r.logger.Error("replaced diverged bucket", "bucket", bucket)
 	r.refresh(partsIn(uint32(bucket)))
+	r.noteReplaced()
+}
+
+func (r *Replica) noteReplaced() {
+	if r.config.Watcher != nil {
+		r.config.Watcher.Replaced()
+	}
 }
 
 // RepairedBuckets returns how many buckets had diverged from the control plane's and were fetched again.

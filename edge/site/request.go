@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"suodi/control/protocol/feed/explain"
+	"suodi/edge/answer"
 )
 
 const headerLoop = "Cdn-Loop"
@@ -25,7 +25,7 @@ func (t *transfer) rewrite(r *httputil.ProxyRequest) {
 		out.Body = t.upload
 	}
 	for name := range out.Header {
-		if isOurs(name) {
+		if answer.IsProxyHeader(name) {
 			delete(out.Header, name)
 		}
 	}
@@ -44,23 +44,6 @@ func (t *transfer) rewrite(r *httputil.ProxyRequest) {
 	out.Header["X-Forwarded-Host"] = []string{t.passage.Host}
 	out.Header["X-Forwarded-Proto"] = []string{scheme}
 	out.Header[headerLoop] = append(slices.Clip(r.In.Header[headerLoop]), t.origin.loopMark)
-}
-
-// trustedHeaders are those beside X-Forwarded-… that origins take for the word of their proxy: about the visitor's
-// address and connection, about the path that was asked for, and about the proxy for their own requests.
-var trustedHeaders = []string{
-	"Forwarded", "Forwarded-For", "X-Forwarded", "X-Real-Ip", "X-Client-Ip", "Client-Ip", "True-Client-Ip",
-	"X-Cluster-Client-Ip", "Cf-Connecting-Ip", "Fastly-Client-Ip", "Front-End-Https", "X-Url-Scheme",
-	"X-Original-Url", "X-Rewrite-Url", "Proxy", explain.Header,
-}
-
-// isOurs reports whether only the edge may send a header with a canonical name. To CGI and its heirs an underscore is
-// the same as a hyphen.
-func isOurs(name string) bool {
-	if strings.Contains(name, "_") {
-		name = http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-"))
-	}
-	return strings.HasPrefix(name, "X-Forwarded-") || slices.Contains(trustedHeaders, name)
 }
 
 // hasLooped reports whether a request has been passed for this site before.

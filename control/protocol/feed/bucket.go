@@ -6,6 +6,7 @@ import (
 
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
+	"suodi/control/protocol/list"
 )
 
 // The buckets that hold no links. Changing them breaks compatibility.
@@ -40,14 +41,14 @@ const WorkerKey = "worker\x00"
 // name 00 'r' entry, where name is the list's. They are longer than the keys of parts
 // (name 00 part), and edges that do not know them skip them. Changing it breaks
 // compatibility.
-const BlockedReason = 'r'
+const BlockedReason = list.KeyOfReason
 
 // NamedList begins the names of lists for rules in BucketBlocked, and ListKind, after the name, ends the key of
 // a list's kind. Their parts are like those of block lists. Edges that do not know them skip them: a key with
 // more than a part's name after the 00 has no meaning to them. Changing these breaks compatibility.
 const (
-	NamedList = "="
-	ListKind  = "\x00kind"
+	NamedList = list.KeyOfNamed
+	ListKind  = list.KeyOfKind
 )
 
 // recordFormats are the link record formats this program reads and writes,

@@ -53,6 +53,12 @@ type Counter interface {
 	Counts() (visits, failures, repaired uint64, lastError string)
 }
 
+// Supplier is a Reporter that supplies workers. Its method must be safe for concurrent use.
+type Supplier interface {
+	// Workers returns those that have asked since the program started, sorted by name.
+	Workers() []*feedpb.WorkerReport
+}
+
 // Dater is a Reporter that knows how old its data may be. Its method must be safe for concurrent use.
 type Dater interface {
 	// StaleSince returns since when the edge may lack changes; zero: it is up to date.

@@ -83,6 +83,9 @@ func (a *sideChannel) report(reporter Reporter, every time.Duration) {
 				report.StaleSince = since.UnixNano()
 			}
 		}
+		if supplier, ok := reporter.(Supplier); ok {
+			report.Workers = supplier.Workers()
+		}
 		if !proto.Equal(report, last) {
 			if a.stream.Send(&feedpb.EdgeMessage{Message: &feedpb.EdgeMessage_Report{Report: report}}) != nil {
 				return

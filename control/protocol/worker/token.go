@@ -6,8 +6,11 @@ import (
 	"encoding/hex"
 )
 
+// TokenPrefix begins every token of a worker.
+const TokenPrefix = "suodi-worker-"
+
 // NewToken returns a worker's token. Only its hash is stored.
-func NewToken() string { return "suodi-worker-" + rand.Text() }
+func NewToken() string { return TokenPrefix + rand.Text() }
 
 // TokenHash returns what edges know a token by. Changing it breaks compatibility.
 func TokenHash(token string) []byte {

@@ -2378,7 +2378,7 @@ type WorkerReport struct {
 	Visits        uint64                 `protobuf:"varint,3,opt,name=visits,proto3" json:"visits,omitempty"`                     // that it has told this edge of, including those that it handed on
 	HandedOn      uint64                 `protobuf:"varint,4,opt,name=handed_on,json=handedOn,proto3" json:"handed_on,omitempty"` // of them
 	AskedAt       int64                  `protobuf:"varint,5,opt,name=asked_at,json=askedAt,proto3" json:"asked_at,omitempty"`    // when it last asked for changes, Unix nanoseconds
-	Revision      *Revision              `protobuf:"bytes,6,opt,name=revision,proto3" json:"revision,omitempty"`                  // that it had then
+	Revision      *Revision              `protobuf:"bytes,6,opt,name=revision,proto3" json:"revision,omitempty"`                  // that it was brought to then
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

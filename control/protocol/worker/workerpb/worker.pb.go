@@ -221,7 +221,8 @@ type Settings struct {
 	Named         []*Filter              `protobuf:"bytes,5,rep,name=named,proto3" json:"named,omitempty"`
 	Lists         []*feedpb.Entry        `protobuf:"bytes,6,rep,name=lists,proto3" json:"lists,omitempty"` // as in the feed's bucket of lists
 	SplitKey      []byte                 `protobuf:"bytes,7,opt,name=split_key,json=splitKey,proto3" json:"split_key,omitempty"`
-	Basis         uint64                 `protobuf:"fixed64,8,opt,name=basis,proto3" json:"basis,omitempty"` // stands for the filters for whose sake links are marks
+	Basis         uint64                 `protobuf:"fixed64,8,opt,name=basis,proto3" json:"basis,omitempty"`                               // stands for the filters for whose sake links are marks
+	KnowsPlaces   bool                   `protobuf:"varint,9,opt,name=knows_places,json=knowsPlaces,proto3" json:"knows_places,omitempty"` // the edge knows where addresses are
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -310,6 +311,13 @@ func (x *Settings) GetBasis() uint64 {
 		return x.Basis
 	}
 	return 0
+}
+
+func (x *Settings) GetKnowsPlaces() bool {
+	if x != nil {
+		return x.KnowsPlaces
+	}
+	return false
 }
 
 // Domain is one of the worker's.
@@ -905,7 +913,7 @@ const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\x06hashes\x18\x05 \x03(\aR\x06hashes\x12\x10\n" +
 	"\x03all\x18\x06 \x01(\bR\x03all\x12#\n" +
 	"\rsettings_hash\x18\a \x01(\fR\fsettingsHash\x12\x1a\n" +
-	"\bsettings\x18\b \x01(\fR\bsettings\"\xbd\x02\n" +
+	"\bsettings\x18\b \x01(\fR\bsettings\"\xe0\x02\n" +
 	"\bSettings\x121\n" +
 	"\adomains\x18\x01 \x03(\v2\x17.suodi.worker.v1.DomainR\adomains\x12#\n" +
 	"\rother_domains\x18\x02 \x03(\x06R\fotherDomains\x12\x1c\n" +
@@ -914,7 +922,8 @@ const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\x05named\x18\x05 \x03(\v2\x17.suodi.worker.v1.FilterR\x05named\x12*\n" +
 	"\x05lists\x18\x06 \x03(\v2\x14.suodi.feed.v1.EntryR\x05lists\x12\x1b\n" +
 	"\tsplit_key\x18\a \x01(\fR\bsplitKey\x12\x14\n" +
-	"\x05basis\x18\b \x01(\x06R\x05basis\"\x8d\x01\n" +
+	"\x05basis\x18\b \x01(\x06R\x05basis\x12!\n" +
+	"\fknows_places\x18\t \x01(\bR\vknowsPlaces\"\x8d\x01\n" +
 	"\x06Domain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x121\n" +
 	"\bsettings\x18\x02 \x01(\v2\x15.suodi.feed.v1.DomainR\bsettings\x12\x1b\n" +
