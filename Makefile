@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 # .ci/deps puts there what the machine lacks, or has too old.
 export PATH := $(CURDIR)/.tools/go/bin:$(CURDIR)/.tools/helm/bin:$(PATH)
-.PHONY: help deps build install package release try-install run test test-all test-unit test-cluster test-budget test-browser screenshots guests generate lint check bench chaos pgo fuzz compare clean
+.PHONY: help deps build worker install package release try-install run test test-all test-unit test-cluster test-budget test-browser screenshots guests generate lint check bench chaos pgo fuzz compare clean
 
 TOOL := go tool -modfile=$(CURDIR)/.tools/go.mod
 LINT = CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false" $(TOOL) golangci-lint run
@@ -28,6 +28,10 @@ build: ## build bin/suodi, bin/suodi-edge and bin/suodi-bench
 	@./.ci/console
 	@mkdir -p bin
 	CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -ldflags "-X suodi/control/lib/buildinfo.version=$$(.ci/version)" -o bin/ ./control/cmd/suodi ./edge/cmd/suodi-edge ./bench/cmd/suodi-bench
+
+worker: ## build bin/suodi-edge.wasm, the edge for Cloudflare Workers and Node
+	@./.ci/deps build
+	@./.ci/worker bin/suodi-edge.wasm
 
 install: build ## install the programs below PREFIX (and DESTDIR), with man pages, completion and systemd units
 	@.package/install '$(PREFIX)' '$(DESTDIR)'
@@ -86,6 +90,8 @@ lint: deps ## run the linters
 	$(LINT) ./...
 	$(LINT) --config .ci/lint-new.yml --new-from-rev "$$(git log --diff-filter=A --format=%H -- .ci/lint-new.yml | tail -n 1)" ./...
 	./.ci/console check
+	GOOS=wasip1 GOARCH=wasm go vet ./edge/worker/module
+	./.ci/worker check
 	@! git grep -nE '^(<{7}|>{7}) ' # what a merge leaves behind
 
 check: generate lint test-all ## lint, test, generated files, tidy modules and a clean tree: before a push

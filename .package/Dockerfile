@@ -7,8 +7,9 @@ FROM golang:1.26-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends nodejs npm
 WORKDIR /src
 COPY . .
-RUN make build && mkdir -p /root-of/usr/bin /root-of/etc/suodi /root-of/var/lib/suodi /root-of/tmp \
+RUN make build worker && mkdir -p /root-of/usr/bin /root-of/usr/share/suodi /root-of/etc/suodi /root-of/var/lib/suodi /root-of/tmp \
     && cp bin/suodi bin/suodi-edge /root-of/usr/bin/ \
+    && cp bin/suodi-edge.wasm /root-of/usr/share/suodi/ \
     && mkdir -p /root-of/usr/share/doc/suodi \
     && .package/notices ./control/cmd/suodi ./edge/cmd/suodi-edge >/root-of/usr/share/doc/suodi/THIRD-PARTY-NOTICES
 

@@ -150,6 +150,14 @@ var houseRules = append(featureRules(), []forbidden{
 		reason: "a visit knows no socket and no disk",
 	},
 	{
+		from: "suodi/edge/worker/...", through: true,
+		to: []string{
+			"suodi/edge/supply", "suodi/edge/table", "suodi/edge/replica", "net/http", "github.com/valyala/fasthttp/...",
+			"google.golang.org/grpc/...", "github.com/prometheus/...",
+		},
+		reason: "a worker has no socket and no disk, and each megabyte of its module delays a first visit",
+	},
+	{
 		from: "suodi/control/protocol/feed/feedpb", to: []string{"google.golang.org/grpc/..."}, through: true,
 		reason: "the feed's messages are read where there is no gRPC; its service is in feedrpc",
 	},

@@ -1,0 +1,98 @@
+// Visits and answers, as the Go package edge/worker/message describes them.
+
+export type Bytes = Uint8Array<ArrayBuffer>;
+export type Header = [name: string, value: string];
+
+export interface Visit {
+	isEncrypted: boolean;
+	method: string;
+	host: string;
+	target: string;
+	address: string;
+	place?: { country?: string; regionCode?: string; asn?: number };
+	headers: Iterable<Header>;
+	/** Returns the body if it is known to be short. It is kept, and can still be passed to an origin. */
+	shortBody(): Promise<Bytes | undefined>;
+}
+
+const KINDS = ['send', 'pass', 'try-origin', 'hand-on', 'fetch'] as const;
+
+export interface Answer {
+	kind: (typeof KINDS)[number];
+	status: number;
+	origin: { url: string; host: string; seconds: number };
+	headers: Header[];
+	body: Bytes;
+}
+
+/** The longest body that is handed on, in bytes: a password's form, or an order. */
+export const SHORT_BODY = 16 << 10;
+
+/** These headers are added to an origin's own; all others replace them. */
+export const LISTS = ['Set-Cookie', 'Vary', 'Link'];
+
+const NEWLINE = 10;
+const ANSWER_LINES = 5;
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+export function writeVisit(visit: Visit, flags: string, body?: Bytes): Bytes {
+	const { country = '', regionCode = '', asn = 0 } = visit.place ?? {};
+	let text = `${flags}${visit.isEncrypted ? 's' : ''}\n${visit.method}\n${visit.host}\n${visit.target}\n`;
+	text += `${visit.address}\n${country}\n${regionCode}\n${asn}\n`;
+	for (const [name, value] of visit.headers) text += `${name}\n${value}\n`;
+	const head = encoder.encode(text + '\n');
+	if (!body) return head;
+	const whole = new Uint8Array(head.length + body.length);
+	whole.set(head);
+	whole.set(body, head.length);
+	return whole;
+}
+
+/** Reads an answer, and throws if it is none. */
+export function readAnswer(text: Bytes): Answer {
+	let end = 0;
+	// After the first lines, an empty one in place of a header's name ends the head.
+	for (let line = 0; line < ANSWER_LINES || (line - ANSWER_LINES) % 2 === 1 || text[end] !== NEWLINE; line++) {
+		end = text.indexOf(NEWLINE, end) + 1;
+		if (end === 0) throw new Error('the answer is cut off');
+	}
+	const [name, status, url, host, seconds, ...lines] = decoder.decode(text.subarray(0, end)).split('\n');
+	const kind = KINDS.find((known) => known === name);
+	if (!kind || (kind === 'send' && !/^[2-5]\d\d$/.test(status))) throw new Error('the answer is malformed');
+	const origin = { url, host, seconds: Number(seconds) };
+	return { kind, status: Number(status), origin, headers: pairs(lines), body: text.subarray(end + 1) };
+}
+
+/** Returns the lines of an answer's body. */
+export function linesOf(answer: Answer): string[] {
+	return decoder.decode(answer.body).split('\n');
+}
+
+/** Returns the headers whose names and values are in a list by turns. */
+export function pairs(list: string[]): Header[] {
+	const headers: Header[] = [];
+	for (let i = 0; i + 1 < list.length; i += 2) headers.push([list[i], list[i + 1]]);
+	return headers;
+}
+
+/** Returns the shell's own answer, for when neither the module nor a native edge has one. */
+export function failure(status: number): Answer {
+	const isPassing = status >= 500;
+	const text = isPassing ? 'Please try again in a moment.\n请稍后再试。\n' : 'This request is refused.\n请求无效。\n';
+	const headers: Header[] = [
+		['Content-Type', 'text/plain; charset=utf-8'],
+		['Cache-Control', 'no-store'],
+	];
+	return { kind: 'send', status, origin: { url: '', host: '', seconds: 0 }, headers, body: encoder.encode(text) };
+}
+
+/** Returns how many milliseconds the origin of an answer may take to begin its own. */
+export function patienceOf(answer: Answer): number {
+	return 1000 * (answer.origin.seconds || 60);
+}
+
+/** Reports whether a link may replace what the origin has answered. */
+export function mayReplace(answer: Answer, status: number): boolean {
+	return answer.kind === 'try-origin' && (status === 404 || status === 410);
+}
