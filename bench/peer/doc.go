@@ -14,6 +14,7 @@
 //     it has only 1,000 links, and all visits go to those.
 //   - workerd: a script that looks the path up in a Map, determines the app from the user
 //     agent and compares it with the link's guard set.
+//   - suodi-worker: the edge compiled to WebAssembly, in workerd, with an edge like suodi behind it.
 //   - fasthttp: always the same Location.
 //
 // With an origin, suodi and nginx have the same links and pass all other requests, nginx by proxy_pass on kept

@@ -10,6 +10,7 @@ import (
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
+	"suodi/control/protocol/worker"
 	"suodi/edge/table"
 	"suodi/wasm/abi"
 	"suodi/wasm/visit"
@@ -20,23 +21,28 @@ var filled = link.Revision{Epoch: 1, Index: 1}
 
 // Fill writes an edge's table with Host as its only domain and count links on it, each with
 // Guard in its guard set.
-func Fill(dir string, count uint64) error { return fill(dir, count, nil) }
+func Fill(dir string, count uint64) error { return fill(dir, count, nil, "") }
 
-// fill is Fill for a domain with an origin, which may be nil.
-func fill(dir string, count uint64, origin *feedpb.Origin) (err error) {
+// fill is Fill for a domain with an origin, which may be nil, and with the token of a worker, which may be empty.
+func fill(dir string, count uint64, origin *feedpb.Origin, workerToken string) (err error) {
 	t, err := table.Open(table.Config{Dir: dir})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, t.Close()) }()
-	return fillTable(t, count, origin)
+	return fillTable(t, count, origin, workerToken)
 }
 
 // FillTable does the same as Fill in an open table.
-func FillTable(t *table.Table, count uint64) error { return fillTable(t, count, nil) }
+func FillTable(t *table.Table, count uint64) error { return fillTable(t, count, nil, "") }
 
-func fillTable(t *table.Table, count uint64, origin *feedpb.Origin) error {
+func fillTable(t *table.Table, count uint64, origin *feedpb.Origin, workerToken string) error {
 	domain, err := proto.Marshal(&feedpb.Domain{Name: Host, BaseUrl: "https://" + Host, Default: true, Origin: origin})
+	if err != nil {
+		return err
+	}
+	supplied, err := proto.Marshal(
+		&feedpb.Worker{Name: "bench", TokenHash: worker.TokenHash(workerToken), Domains: []string{Host}})
 	if err != nil {
 		return err
 	}
@@ -59,6 +65,9 @@ func fillTable(t *table.Table, count uint64, origin *feedpb.Origin) error {
 		}
 		if bucket == feed.BucketDomains {
 			entries = append(entries, &feedpb.Entry{Key: []byte(Host), Value: domain})
+		}
+		if bucket == feed.BucketChain && workerToken != "" {
+			entries = append(entries, &feedpb.Entry{Key: []byte(feed.WorkerKey + "bench"), Value: supplied})
 		}
 		if err := t.Bucket(bucket, filled, entries); err != nil {
 			return fmt.Errorf("bucket %d: %w", bucket, err)

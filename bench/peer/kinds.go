@@ -3,7 +3,6 @@ package peer
 import (
 	"bufio"
 	"cmp"
-	_ "embed" // for workerd's script
 	"errors"
 	"fmt"
 	"io/fs"
@@ -162,42 +161,6 @@ http://%[2]s {
 // listener returns ":port" of an address: as a Caddy site, it answers every host.
 func listener(address string) string { return address[strings.LastIndexByte(address, ':'):] }
 
-//go:embed worker.js
-var workerScript string
-
-func workerd() Server {
-	return Server{
-		Name: "workerd", WayOut: "npm install workerd, and run in the same folder; or npm install -g workerd",
-		find: inPath("workerd", "node_modules/.bin/workerd"),
-		prepare: func(s Setup) ([]string, error) {
-			secure := ""
-			if s.Secure != "" {
-				secure = fmt.Sprintf(`, ( name = "secure", address = "%s", service = "main", https = (
-      options = (), tlsOptions = ( keypair = ( privateKey = embed "key.pem", certificateChain = embed "chain.pem" ), minVersion = tls1Dot3 ) ) )`, s.Secure)
-				for from, name := range map[string]string{s.Key: "key.pem", s.Chain: "chain.pem"} {
-					data, err := os.ReadFile(from)
-					if err != nil {
-						return nil, err
-					}
-					if err := s.write(name, string(data)); err != nil {
-						return nil, err
-					}
-				}
-			}
-			config := fmt.Sprintf(`using Workerd = import "/workerd/workerd.capnp";
-const config :Workerd.Config = (
-  services = [ ( name = "main", worker = (
-    modules = [ ( name = "worker.js", esModule = embed "worker.js" ), ( name = "links.txt", text = embed "links.txt" ) ],
-    compatibilityDate = "2024-09-01" ) ) ],
-  sockets = [ ( name = "http", address = "%s", http = (), service = "main" )%s ]
-);
-`, s.Plain, secure)
-			err := errors.Join(s.write("config.capnp", config), s.write("worker.js", workerScript), s.writeLinks("links.txt", "%s %s\n"))
-			return []string{"serve", filepath.Join(s.Dir, "config.capnp")}, err
-		},
-	}
-}
-
 // BareCommand is the command of this program that answers every visit in the same way. Its
 // arguments are the plain address and, for TLS, another address and the files of the
 // certificate chain and the key.
@@ -269,7 +232,7 @@ func suodi(self string) Server {
 				origin = &feedpb.Origin{Url: "http://" + s.Origin}
 				args = append(args, "--private-origins", "127.0.0.1")
 			}
-			return args, fill(filepath.Join(data, "table"), s.Links, origin)
+			return args, fill(filepath.Join(data, "table"), s.Links, origin, s.workerToken)
 		},
 	}
 }

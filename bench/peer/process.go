@@ -9,12 +9,14 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"suodi/bench/load"
+	"suodi/control/protocol/worker"
 )
 
 // Process is a running server.
@@ -26,6 +28,8 @@ type Process struct {
 	done   chan struct{}
 	err    error // once done is closed
 	close  sync.Once
+
+	supplier *Process // nil: none
 }
 
 // startTimeout is how long a server may take to start: nginx and HAProxy need a while to load
@@ -38,11 +42,37 @@ func Start(ctx context.Context, server Server, setup Setup, core int) (*Process,
 		return nil, err
 	}
 	setup.Links = server.Given(setup.Links)
+	if server.supplier != nil {
+		return startSupplied(ctx, server, setup, core)
+	}
 	args, err := server.prepare(setup)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", server.Name, err)
 	}
 	return start(ctx, server, setup, core, args)
+}
+
+// startSupplied starts a server after the edge that supplies it.
+func startSupplied(ctx context.Context, server Server, setup Setup, core int) (p *Process, err error) {
+	edge := Setup{Dir: filepath.Join(setup.Dir, "supplier"), Links: setup.Links, workerToken: worker.NewToken()}
+	if edge.Program, err = server.supplier.Find(); err != nil {
+		return nil, fmt.Errorf("%s: %w", server.supplier.Name, err)
+	}
+	if err := FreeAddresses(&edge.Plain); err != nil {
+		return nil, err
+	}
+	supplier, err := Start(ctx, *server.supplier, edge, -1)
+	if err != nil {
+		return nil, err
+	}
+	server.supplier = nil
+	setup.workerToken, setup.supplierAddress = edge.workerToken, edge.Plain
+	if p, err = Start(ctx, server, setup, core); err != nil {
+		supplier.Close()
+		return nil, err
+	}
+	p.supplier = supplier
+	return p, nil
 }
 
 // Replace starts an edge that takes over this one's connections, and waits until this one has ended.
@@ -150,6 +180,9 @@ func (p *Process) visit(ctx context.Context, client *http.Client, address string
 
 // Close stops the server.
 func (p *Process) Close() {
+	if p.supplier != nil {
+		defer p.supplier.Close()
+	}
 	p.close.Do(func() {
 		_ = p.cmd.Process.Signal(os.Interrupt) // it may have exited
 		select {

@@ -34,6 +34,9 @@ type Setup struct {
 	Key      string // file: only the key
 	Chain    string // file: only the certificate chain
 	Program  string // path
+
+	// These connect a worker and the edge that supplies it.
+	workerToken, supplierAddress string
 }
 
 // Server is a kind of server.
@@ -49,6 +52,8 @@ type Server struct {
 	WayOut string
 	// Note is a remark for reports.
 	Note string
+	// supplier runs beside it, with the same links; nil: none.
+	supplier *Server
 	// find returns the program to run.
 	find func() (string, error)
 	// prepare writes the server's files and returns its arguments.
@@ -58,7 +63,7 @@ type Server struct {
 // All returns all servers, ours first. Self is the path of this program, which is also the
 // bare fasthttp handler.
 func All(self string) []Server {
-	return []Server{suodi(self), nginx(), haproxy(), caddy(), workerd(), bare(self)}
+	return []Server{suodi(self), nginx(), haproxy(), caddy(), workerd(), suodiWorker(self), bare(self)}
 }
 
 // Find returns the program of the server; an error when it is not installed.
