@@ -285,9 +285,15 @@ func frontSite(p *page) {
 	p.press("Save|保存")
 	p.sees("In front of https://127.0.0.1:1|源站 https://127.0.0.1:1")
 	p.press(change)
-	p.await("the header", `[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`)
+	p.await(
+		"the header",
+		`[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`,
+	)
 	p.fill(origin, " ")
 	p.fill(headers, " ")
 	p.press("Save|保存")
-	p.await("the origin is gone", `!document.querySelector('dialog[open]') && !document.body.innerText.includes('127.0.0.1:1\n')`)
+	p.await(
+		"the origin is gone",
+		`!document.querySelector('dialog[open]') && !document.body.innerText.includes('127.0.0.1:1\n')`,
+	)
 }

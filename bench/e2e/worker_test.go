@@ -66,7 +66,7 @@ func echoSite(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	_, _ = io.WriteString(w, siteAnswer(r.Method, r.Host+r.RequestURI, string(body)))
-	for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Original-Url", "Cookie"} {
+	for name := range strings.FieldsSeq("X-Forwarded-For X-Forwarded-Host X-Forwarded-Proto X-Original-Url Cookie") {
 		_, _ = fmt.Fprintf(w, "\n%s: %s", name, r.Header[name])
 	}
 }
@@ -140,7 +140,9 @@ func (c *cluster) visitDestinations() (visits []rawVisit) {
 var framing = []string{"Connection", "Content-Length", "Date", "Keep-Alive", "Server"}
 
 // passing matches what depends on the moment: a countdown, and a cookie that says until when it holds.
-var passing = regexp.MustCompile(`data-left="\d+"|<b id="[dhms]">\d+|Retry-After: .*|Set-Cookie: [^=]*=[^;]*|\d\d:\d\d:\d\d`)
+var passing = regexp.MustCompile(
+	`data-left="\d+"|<b id="[dhms]">\d+|Retry-After: .*|Set-Cookie: [^=]*=[^;]*|\d\d:\d\d:\d\d`,
+)
 
 // asText returns an answer as a text.
 func (r reply) asText() string {

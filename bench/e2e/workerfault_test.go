@@ -97,7 +97,10 @@ func (w workerTrial) keepQuota() {
 	w.link(fields{"slug": "quota", "quota": fields{"visits": quota}})
 	taken := 0
 	await.Until(w.t, "the quota is used up", func() bool {
-		outcomes := []string{w.worker.try(visitTo("/quota")).outcome(), door{w.t, w.edge}.try(visitTo("/quota")).outcome()}
+		outcomes := []string{
+			w.worker.try(visitTo("/quota")).outcome(),
+			door{w.t, w.edge}.try(visitTo("/quota")).outcome(),
+		}
 		taken += strings.Count(strings.Join(outcomes, " "), redirected)
 		return outcomes[0] == "410"
 	})

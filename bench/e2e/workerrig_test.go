@@ -63,7 +63,18 @@ var runtimes = map[string]func(t *testing.T, folder string) []string{
 func (c *cluster) buildWorker(t *testing.T, name string, flags ...string) (folder, address string) {
 	t.Helper()
 	folder, address = filepath.Join(t.TempDir(), "worker"), freeAddress(t)
-	args := []string{"worker", "build", "--to", folder, "--name", name, "--listen", address, "--module", workerModule(t)}
+	args := []string{
+		"worker",
+		"build",
+		"--to",
+		folder,
+		"--name",
+		name,
+		"--listen",
+		address,
+		"--module",
+		workerModule(t),
+	}
 	env := []string{"SUODI_ADDR=" + c.api, "SUODI_TOKEN=" + token}
 	if failure := launchTool(t, env, plainProgram(t, "suodi"), append(args, flags...)...); failure != "" {
 		t.Fatal(failure)

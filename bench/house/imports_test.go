@@ -152,8 +152,13 @@ var houseRules = append(featureRules(), []forbidden{
 	{
 		from: "suodi/edge/worker/...", through: true,
 		to: []string{
-			"suodi/edge/supply", "suodi/edge/table", "suodi/edge/replica", "net/http", "github.com/valyala/fasthttp/...",
-			"google.golang.org/grpc/...", "github.com/prometheus/...",
+			"suodi/edge/supply",
+			"suodi/edge/table",
+			"suodi/edge/replica",
+			"net/http",
+			"github.com/valyala/fasthttp/...",
+			"google.golang.org/grpc/...",
+			"github.com/prometheus/...",
 		},
 		reason: "a worker has no socket and no disk, and each megabyte of its module delays a first visit",
 	},

@@ -26,7 +26,8 @@ func workerd() Server {
 		Name: "workerd", WayOut: getWorkerd, find: findWorkerd,
 		prepare: func(s Setup) ([]string, error) {
 			args, err := s.writeWorkerd(`compatibilityDate = "2024-09-01",
-    modules = [ ( name = "worker.js", esModule = embed "worker.js" ), ( name = "links.txt", text = embed "links.txt" ) ]`)
+    modules = [ ( name = "worker.js", esModule = embed "worker.js" ),
+      ( name = "links.txt", text = embed "links.txt" ) ]`)
 			return args, errors.Join(err, s.write("worker.js", workerScript), s.writeLinks("links.txt", "%s %s\n"))
 		},
 	}
@@ -87,7 +88,8 @@ func (s Setup) writeModule(path string) (modules []string, err error) {
 func (s Setup) writeWorkerd(fields string) (args []string, err error) {
 	secure := ""
 	if s.Secure != "" {
-		secure = fmt.Sprintf(`, ( name = "secure", address = "%s", service = "main", https = ( options = (), tlsOptions = (
+		secure = fmt.Sprintf(
+			`, ( name = "secure", address = "%s", service = "main", https = ( options = (), tlsOptions = (
     keypair = ( privateKey = embed "key.pem", certificateChain = embed "chain.pem" ), minVersion = tls1Dot3 ) ) )`,
 			s.Secure)
 		for from, name := range map[string]string{s.Key: "key.pem", s.Chain: "chain.pem"} {

@@ -194,7 +194,11 @@ func (m *settingsMaker) factsOf(hash string, module []byte) *moduleFacts {
 		return m.modules[hash]
 	}
 	const pageSize = 64 << 10
-	facts := &moduleFacts{isFit: true, manifest: admitted.Manifest.Summary(), memory: int(admitted.MaxMemoryPages) * pageSize}
+	facts := &moduleFacts{
+		isFit:    true,
+		manifest: admitted.Manifest.Summary(),
+		memory:   int(admitted.MaxMemoryPages) * pageSize,
+	}
 	for _, param := range facts.manifest.Params {
 		facts.isFit = facts.isFit && !param.Secret
 	}
@@ -233,9 +237,17 @@ func (m *settingsMaker) addDomains(
 			made.OtherDomains = append(made.OtherDomains, message.NameHash(name))
 			continue
 		}
-		domain := &workerpb.Domain{Name: name, Settings: domains[name], HttpsUntil: m.Settings.Routing.Load().HTTPSUntil(name)}
+		domain := &workerpb.Domain{
+			Name:       name,
+			Settings:   domains[name],
+			HttpsUntil: m.Settings.Routing.Load().HTTPSUntil(name),
+		}
 		if isHandedOn(domains[name]) {
-			domain = &workerpb.Domain{Name: name, Settings: &feedpb.Domain{Default: domains[name].GetDefault()}, HandedOn: true}
+			domain = &workerpb.Domain{
+				Name:     name,
+				Settings: &feedpb.Domain{Default: domains[name].GetDefault()},
+				HandedOn: true,
+			}
 		}
 		made.Domains = append(made.Domains, domain)
 	}

@@ -142,10 +142,17 @@ func (p *Prepared) installFilters(chain, named []*workerpb.Filter) error {
 func bindingsOf(sent []*workerpb.Filter) (bindings []wasm.Binding) {
 	for _, filter := range sent {
 		binding := wasm.Binding{
-			Name: filter.GetName(), Version: filter.GetVersion(), Module: filter.GetModule(), Params: filter.GetParams(),
+			Name:    filter.GetName(),
+			Version: filter.GetVersion(),
+			Module:  filter.GetModule(),
+			Params:  filter.GetParams(),
 		}
 		if share := filter.GetCanaryShare(); share > 0 {
-			binding.Canary = &wasm.Canary{Version: filter.GetCanaryVersion(), Module: filter.GetCanaryModule(), Share: share}
+			binding.Canary = &wasm.Canary{
+				Version: filter.GetCanaryVersion(),
+				Module:  filter.GetCanaryModule(),
+				Share:   share,
+			}
 		}
 		bindings = append(bindings, binding)
 	}
@@ -154,7 +161,7 @@ func bindingsOf(sent []*workerpb.Filter) (bindings []wasm.Binding) {
 
 func (w *Worker) installDomains(sent []*workerpb.Domain, others []uint64) error {
 	served := hosts{own: map[string]bool{}, others: others}
-	// A routing needs a default domain. No visit reaches this one, and the cluster's replaces it if the worker has that.
+	// A routing needs a default domain. No visit reaches this one, and the cluster's may replace it.
 	domains := []answer.Domain{{Message: &feedpb.Domain{Default: true}}}
 	for _, domain := range sent {
 		isAnswered := !domain.GetHandedOn() && !hasUnknown(domain.ProtoReflect())

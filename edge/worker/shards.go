@@ -91,7 +91,8 @@ func (s *shards) Complete() bool { return len(s.wanted) == 0 }
 // Held implements answer.Links.
 func (s *shards) Held() (string, link.Revision) { return s.cluster, toRevision(s.revision) }
 
-// Fault implements answer.Links. A visit that has panicked ends the instance: the shell hands it on, and makes a new one.
+// Fault implements answer.Links. A visit that has panicked ends the instance: the shell hands it on, and makes
+// a new one.
 func (*shards) Fault(recovered any) bool { panic(recovered) }
 
 // follow notes which shards have become stale. They are kept, in case no native edge has new ones.

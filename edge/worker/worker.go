@@ -35,7 +35,11 @@ func Prepare() (*Prepared, error) {
 	if err != nil {
 		return nil, err
 	}
-	classifier.Classify(&visit.Evidence{UserAgent: []byte("Mozilla/5.0")}, visit.Derived, &abi.Visit{}) // reads its rules
+	classifier.Classify(
+		&visit.Evidence{UserAgent: []byte("Mozilla/5.0")},
+		visit.Derived,
+		&abi.Visit{},
+	) // reads its rules
 
 	prepared := &Prepared{}
 	if prepared.shipped, err = json.Marshal(visit.Shipped().Entries()); err != nil {

@@ -48,7 +48,11 @@ func newRig(t *testing.T, bits uint32) *rig {
 func (r *rig) plainSettings() *workerpb.Settings {
 	domain := &workerpb.Domain{Name: host, Settings: &feedpb.Domain{Name: host, Default: true}}
 	return &workerpb.Settings{
-		Domains: []*workerpb.Domain{domain}, Platforms: r.shipped, OtherDomains: []uint64{message.NameHash("other.example")},
+		Domains: []*workerpb.Domain{
+			domain,
+		},
+		Platforms:    r.shipped,
+		OtherDomains: []uint64{message.NameHash("other.example")},
 	}
 }
 

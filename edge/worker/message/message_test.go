@@ -25,7 +25,8 @@ func TestVisitIsRead(t *testing.T) {
 	if string(request.Place.Country[:]) != "DE" || request.Place.ASN != 64500 {
 		t.Errorf("place: %+v", request.Place)
 	}
-	if len(request.Headers) != 2 || string(request.Headers[0].Name) != "User-Agent" || string(request.Body) != "body\n" {
+	if len(request.Headers) != 2 || string(request.Headers[0].Name) != "User-Agent" ||
+		string(request.Body) != "body\n" {
 		t.Errorf("headers %q, body %q", request.Headers, request.Body)
 	}
 	for size := range strings.Index(visitText, "body") {

@@ -35,7 +35,19 @@ func main() {}
 func prepare() {
 	debug.SetMemoryLimit(memoryLimit)
 	prepared = must(worker.Prepare())
+	instance = must(worker.New(prepared))
+	rehearse() // What that sets up once is saved, too.
+	instance = must(worker.New(prepared))
 	wipeGarbage()
+}
+
+// rehearse is called before open, when a runtime starts.
+//
+//go:wasmexport rehearse
+func rehearse() {
+	if err := instance.Rehearse(); err != nil {
+		panic(err)
+	}
 }
 
 // open is called once in each instance, as soon as its runtime has random numbers.

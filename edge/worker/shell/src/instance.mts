@@ -2,7 +2,12 @@
 import { system } from './wasi.mjs';
 
 type Call = 'answer' | 'poll' | 'clicks' | 'take_changes' | 'take_shard';
-type Exports = Record<Call, () => number> & { memory: WebAssembly.Memory; open(): void; room(size: number): number };
+interface Exports extends Record<Call, () => number> {
+	memory: WebAssembly.Memory;
+	rehearse(): void;
+	open(): void;
+	room(size: number): number;
+}
 
 /** The module's clock showed less than this when its memory was saved. */
 const HOUR_IN_NANOSECONDS = 3_600_000_000_000n;
@@ -18,16 +23,13 @@ export class Instance {
 
 	constructor(module: WebAssembly.Module) {
 		const imports = system(() => this.#exports.memory, HOUR_IN_NANOSECONDS);
-		this.#exports = new WebAssembly.Instance(module, imports).exports as Exports;
+		this.#exports = new WebAssembly.Instance(module, imports).exports as unknown as Exports;
+		this.#exports.rehearse();
 	}
 
-	/** The bytes of memory that it has taken, and never gives back. */
-	get memory(): number {
-		return this.#exports.memory.buffer.byteLength;
-	}
-
+	/** It never gives memory back. */
 	get isFull(): boolean {
-		return this.memory > MAX_MEMORY;
+		return this.#exports.memory.buffer.byteLength > MAX_MEMORY;
 	}
 
 	call(name: Call, input: Uint8Array = new Uint8Array()): Uint8Array<ArrayBuffer> {
