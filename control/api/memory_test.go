@@ -17,7 +17,7 @@ const maxGrowth = 200 << 20
 // largeBodies are the limits of the operations that accept more than 1 MiB of JSON, in bytes.
 var largeBodies = map[string]int{
 	"create-links": 8 << 20, "put-live-slot-members": 30_000 * 131, "link-qr-placements": 2 << 20,
-	"create-kit-use": 1920 << 10, "check-filter": 1536 << 10, "try-filter": 8<<20/3*4 + 1536<<10,
+	"create-kit-use": 1920 << 10, "check-filter": 3 << 20, "try-filter": 8<<20/3*4 + 3<<20,
 }
 
 // bodySchema is what the test needs of a schema.
