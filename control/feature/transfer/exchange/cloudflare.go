@@ -45,6 +45,7 @@ func parseCloudflare(row *Row, values []string) error {
 		return wrong
 	}
 	row.Link.Domain, row.Link.Slug = domain, slug
+	row.noteSlash(strings.TrimSpace(values[0]))
 	flags := map[string]bool{}
 	for i, value := range values[2:] {
 		name, value := cloudflareColumns[i+2], strings.TrimSpace(value)

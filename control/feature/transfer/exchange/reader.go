@@ -43,6 +43,7 @@ type Row struct {
 	open     link.State    // the state to restore when the password is known
 	left     *uint64       // visits left of the quota in the exporting cluster; nil: all, or unknown
 
+	withoutSlash link.Slug // the slug, if its path ends in a slash
 	ordered      ruleOrder // of rules of which the first applies
 	limitsClicks bool      // the quota limits the clicks that the row has counted
 }
@@ -317,6 +318,7 @@ func (r *Reader) parse(row *Row, record Record) (ok bool, err error) {
 
 // parseAlone is parse for a record without regard to the others.
 func (r *Reader) parseAlone(row *Row, record Record) (ok bool, err error) {
+	defer r.restoreSlash(row)
 	defer func() { // files come from anywhere: none may end the process
 		if p := recover(); p != nil {
 			ok, err = true, fmt.Errorf("cannot be read because of a bug in Suodi; please report it with this row (%v)", p)

@@ -64,7 +64,10 @@ func setSource(row *Row, source string) error {
 func setPlace(row *Row, source string) error {
 	head, _, slashed := strings.Cut(source, "/")
 	if hosted := strings.Contains(source, "://") || slashed && strings.Contains(head, "."); strings.HasPrefix(source, "/") || !hosted {
-		return setPlacePath(row, source)
+		if err := setPlacePath(row, "slug", source); err != nil {
+			return err
+		}
+		return nil
 	}
 	domain, slug, err := splitAddress(source)
 	if err != nil {
@@ -72,26 +75,18 @@ func setPlace(row *Row, source string) error {
 		return err
 	}
 	row.Link.Domain, row.Link.Slug = domain, slug
+	row.noteSlash(source)
 	return nil
 }
 
 // setRulePath sets the slug from a path, percent-encoded or not.
 func setRulePath(row *Row, path string) error {
-	if err := setPlacePath(row, path); err != nil {
+	if err := setPlacePath(row, "slug", path); err != nil {
 		return err
 	}
 	if row.Link.Slug == "" {
 		return errRoot
 	}
-	return nil
-}
-
-func setPlacePath(row *Row, path string) error {
-	plain, err := unescape("slug", strings.Trim(path, "/"))
-	if err != nil {
-		return err
-	}
-	row.Link.Slug = link.Slug(plain)
 	return nil
 }
 

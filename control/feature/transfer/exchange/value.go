@@ -234,9 +234,7 @@ func setPath(row *Row, name, value string) *link.FieldError {
 	if strings.Contains(value, "://") {
 		return setAddress(row, name, value)
 	}
-	plain, err := unescape(name, strings.Trim(value, "/"))
-	row.Link.Slug = link.Slug(plain)
-	return err
+	return setPlacePath(row, name, value)
 }
 
 // setAddress sets the slug from a URL, and the domain unless another column did.
@@ -247,19 +245,8 @@ func setAddress(row *Row, name, value string) *link.FieldError {
 		return err
 	}
 	row.Link.Domain, row.Link.Slug = cmp.Or(row.Link.Domain, domain), slug
+	row.noteSlash(value)
 	return nil
-}
-
-// unescape decodes percent-encoding.
-func unescape(name, value string) (string, *link.FieldError) {
-	plain, err := url.PathUnescape(value)
-	if err != nil {
-		return "", link.Refuse(name, value, "has invalid percent-encoding", "write % as %25")
-	}
-	if !utf8.ValidString(plain) {
-		return "", link.Refuse(name, value, "has percent-encoding that is not UTF-8", "write the letters themselves")
-	}
-	return plain, nil
 }
 
 // setShortURL sets domain and slug from a short URL, or a slug, unless other
@@ -278,8 +265,7 @@ func (r *Reader) setShortURL(row *Row, name, value string) *link.FieldError {
 }
 
 // splitAddress returns domain and slug of a short URL, with or without a scheme. A
-// query stays part of the slug, which is then rejected, as the link would answer for
-// every query.
+// query stays part of the slug.
 func splitAddress(address string) (link.Domain, link.Slug, *link.FieldError) {
 	whole := address
 	if !strings.Contains(whole, "://") {
@@ -292,14 +278,15 @@ func splitAddress(address string) (link.Domain, link.Slug, *link.FieldError) {
 	case !utf8.ValidString(u.Path):
 		return "", "", link.Refuse("short_url", address, "has percent-encoding that is not UTF-8", "write the letters themselves")
 	}
-	slug := strings.Trim(u.Path, "/")
+	target := cmp.Or(u.RawPath, u.EscapedPath())
 	if u.RawQuery != "" {
-		slug += "?" + u.RawQuery
+		target += "?" + u.RawQuery
 	}
+	slug, wrong := slugOfTarget("short_url", target)
 	if u.Fragment != "" {
-		slug += "#" + u.Fragment
+		slug += link.Slug("#" + u.Fragment)
 	}
-	return link.Domain(u.Hostname()), link.Slug(slug), nil
+	return link.Domain(u.Hostname()), slug, wrong
 }
 
 // setStatus sets the redirect status. Whether it is allowed is checked later.
