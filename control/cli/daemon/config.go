@@ -54,7 +54,7 @@ func serveSettings() []*setting {
 		{key: "console-url", standard: "", check: webAddress, help: "`URL` at which people open the console, including on their phones; used in messages to staff (default: the admin API's address)"},
 		{key: "go-filters", standard: "no", check: yesOrNo, help: "`yes` allows filters of class go (standard Go); each call may block an edge until it returns, and edges need --go-filters too"},
 		{key: "blocklists", standard: "", help: "`folder` with block lists in files named NAME.txt, which are reloaded when they change; see suodi blocklist put --help for their format. Setting it on one node of the cluster is enough"},
-		{key: "backup", standard: "", help: "`location` of encrypted backups: a folder, or https://HOST/BUCKET/PREFIX of an object store, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment. Set it on every node: one of them makes the backups; empty: none"},
+		{key: "backup", standard: "", help: "`location` of encrypted backups: a folder, or https://HOST/BUCKET/PREFIX of an object store, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or credentials that rotate as the manual describes. Set it on every node: one of them makes the backups; empty: none"},
 		{key: "backup-key", standard: "", help: "`secret` that encrypts the backups, from suodi backup key; set SUODI_BACKUP_KEY instead if others can see command lines"},
 		{key: "backup-every", standard: "24h", check: period, help: "`time` between full backups; changes are backed up every 30 seconds"},
 		{key: "backup-keep", standard: "7d,4w,12m", check: keeping, help: "keep daily, weekly and monthly full backups for this many `days,weeks,months`; changes are kept only for that many days"},

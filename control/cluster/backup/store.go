@@ -6,17 +6,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net"
-	"net/http"
 	"net/url"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 	"time"
-
-	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"suodi/control/lib/durable"
 )
@@ -37,7 +32,7 @@ type Store interface {
 }
 
 // OpenStore returns the store at an address: a folder, or https://HOST/BUCKET/PREFIX of an object store
-// that speaks S3, whose credentials are in the environment.
+// that speaks S3, whose credentials the environment has or names.
 func OpenStore(address string, getenv func(string) string) (Store, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "https" && u.Scheme != "http" {
@@ -49,59 +44,11 @@ func OpenStore(address string, getenv func(string) string) (Store, error) {
 		}
 		return folder(address), nil
 	}
-	bucket, prefix, _ := strings.Cut(strings.Trim(u.Path, "/"), "/")
-	id, secret := getenv("AWS_ACCESS_KEY_ID"), getenv("AWS_SECRET_ACCESS_KEY")
-	switch {
-	case bucket == "":
-		return nil, fmt.Errorf("%s does not name a bucket: write https://HOST/BUCKET/PREFIX", u.Redacted())
-	case id == "" || secret == "":
-		return nil, errors.New("an object store needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment")
-	}
-	transport, err := minio.DefaultTransport(u.Scheme == "https")
+	transport, err := newTransport()
 	if err != nil {
 		return nil, err
 	}
-	dial := transport.DialContext
-	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := dial(ctx, network, address)
-		if err != nil {
-			return nil, err
-		}
-		return impatient{conn}, nil
-	}
-	client, err := minio.New(u.Host, &minio.Options{
-		Transport: transport, MaxRetries: 3, // the keeper, too, tries again
-		Creds: credentials.NewStaticV4(id, secret, getenv("AWS_SESSION_TOKEN")), Secure: u.Scheme == "https",
-		Region: getenv("AWS_REGION"), BucketLookup: minio.BucketLookupAuto,
-	})
-	if err != nil {
-		return nil, err
-	}
-	if prefix != "" {
-		prefix += "/"
-	}
-	return &objects{client, bucket, prefix}, nil
-}
-
-// stall is for how long an object store may take and send nothing: a backup that waits for it holds disk space.
-const stall = 2 * time.Minute
-
-// impatient is a connection that fails when nothing moves on it.
-type impatient struct{ net.Conn }
-
-func (c impatient) Read(p []byte) (int, error) {
-	if err := c.SetReadDeadline(time.Now().Add(stall)); err != nil {
-		return 0, err
-	}
-	return c.Conn.Read(p)
-}
-
-// Write also extends the deadline of a read that waits for the answer.
-func (c impatient) Write(p []byte) (int, error) {
-	if err := c.SetDeadline(time.Now().Add(stall)); err != nil {
-		return 0, err
-	}
-	return c.Conn.Write(p)
+	return openObjects(u, getenv, transport)
 }
 
 // cancelled is a file that ends with an error when ctx does, so that nobody waits for a long copy.
@@ -217,58 +164,4 @@ func (f folder) Sweep(ctx context.Context, since time.Time) error {
 		}
 	})
 	return errors.Join(append(errs, err)...)
-}
-
-// objects is a Store in a bucket.
-type objects struct {
-	client         *minio.Client
-	bucket, prefix string // the prefix ends with a slash, or is empty
-}
-
-// partSize is in bytes. An object has 10,000 parts at most; one at a time is in memory.
-const partSize = 32 << 20
-
-func (o *objects) List(ctx context.Context, found func(name string, size int64)) error {
-	for object := range o.client.ListObjectsIter(ctx, o.bucket, minio.ListObjectsOptions{Prefix: o.prefix, Recursive: true}) {
-		if object.Err != nil {
-			return object.Err
-		}
-		found(strings.TrimPrefix(object.Key, o.prefix), object.Size)
-	}
-	return ctx.Err()
-}
-
-func (o *objects) Open(ctx context.Context, name string) (io.ReadCloser, error) {
-	return o.client.GetObject(ctx, o.bucket, o.prefix+name, minio.GetObjectOptions{})
-}
-
-func (o *objects) Size(ctx context.Context, name string) (int64, error) {
-	info, err := o.client.StatObject(ctx, o.bucket, o.prefix+name, minio.StatObjectOptions{})
-	if minio.ToErrorResponse(err).StatusCode == http.StatusNotFound {
-		return 0, fmt.Errorf("%s: %w", name, fs.ErrNotExist)
-	}
-	return info.Size, err
-}
-
-func (o *objects) Put(ctx context.Context, name string, from io.Reader) error {
-	_, err := o.client.PutObject(ctx, o.bucket, o.prefix+name, from, -1, minio.PutObjectOptions{PartSize: partSize})
-	return err
-}
-
-func (o *objects) Delete(ctx context.Context, name string) error {
-	return o.client.RemoveObject(ctx, o.bucket, o.prefix+name, minio.RemoveObjectOptions{})
-}
-
-func (o *objects) Sweep(ctx context.Context, since time.Time) error {
-	for upload := range o.client.ListIncompleteUploads(ctx, o.bucket, o.prefix, true) {
-		if upload.Err != nil {
-			return upload.Err
-		}
-		if upload.Initiated.Before(since) && isOurs(strings.TrimPrefix(upload.Key, o.prefix)) {
-			if err := o.client.RemoveIncompleteUpload(ctx, o.bucket, upload.Key); err != nil {
-				return err
-			}
-		}
-	}
-	return ctx.Err()
 }
