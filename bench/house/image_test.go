@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -37,6 +38,7 @@ func TestImages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	checkClassicManifest(t, unpack(t, data))
 	var made struct {
 		Config struct {
 			User, WorkingDir      string
@@ -92,6 +94,33 @@ func TestImages(t *testing.T) {
 	}
 	if want := fmt.Sprintf("USER %s\nHEALTHCHECK CMD %s\nENTRYPOINT %s\nCMD %s\n", c.User, list(c.Healthcheck.Test[1:]), list(c.Entrypoint), list(c.Cmd)); !strings.HasSuffix(string(text), want) {
 		t.Errorf("the Dockerfile does not end as the image is run:\n%s", want)
+	}
+}
+
+// checkClassicManifest reads an archive as Docker's classic store does: by manifest.json, which names a configuration
+// and the layers whose digests that has.
+func checkClassicManifest(t *testing.T, files map[string][]byte) {
+	t.Helper()
+	var images []struct {
+		Config           string
+		RepoTags, Layers []string
+	}
+	err := json.Unmarshal(files["manifest.json"], &images)
+	if err != nil || len(images) != 1 || len(images[0].Layers) != 1 {
+		t.Fatalf("manifest.json has %+v (%v)", images, err)
+	}
+	image := images[0]
+	if !slices.Equal(image.RepoTags, []string{"suodi:latest"}) {
+		t.Errorf("the image is tagged %q", image.RepoTags)
+	}
+	layer, err := gzip.NewReader(bytes.NewReader(files[image.Layers[0]]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, err := io.ReadAll(layer)
+	digests := fmt.Appendf(nil, `"diff_ids":["sha256:%x"]`, sha256.Sum256(plain))
+	if err != nil || !bytes.Contains(files[image.Config], digests) {
+		t.Errorf("the configuration lacks %s (%v)", digests, err)
 	}
 }
 
