@@ -5,6 +5,8 @@ baseURL: https://s.example.com
 # A Secret with SUODI_TOKEN, SUODI_CLUSTER_SECRET and SUODI_EDGE_CLUSTER_SECRET. Its other keys, such as
 # SUODI_BACKUP_KEY, become environment variables of the control nodes.
 secret: suodi
+# Upgrade even if that takes the quorum or the last ready edge, because other pods are down.
+allowDowntime: false
 
 control:
   # More settings: `suodi serve --help` lists them.
@@ -12,6 +14,8 @@ control:
   disk: 10Gi
   resources: {requests: {cpu: 500m, memory: 1Gi}}
   service: {type: ClusterIP}   # of the console and the API
+  # A ServiceAccount of yours, whose web identity may write the backups.
+  serviceAccount: ""
 
 edges:
   count: 2

@@ -1,18 +1,12 @@
 package e2e_test
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"gopkg.in/yaml.v3"
 )
 
 // pods runs what our Helm chart describes without Kubernetes: each pod is a process with a loopback address of its own
@@ -29,31 +23,14 @@ var podEnv = []string{"SUODI_TOKEN=" + token, "SUODI_CLUSTER_SECRET=a-secret-of-
 func newPods(t *testing.T) *pods {
 	t.Helper()
 	p := &pods{t: t, dir: t.TempDir(), args: map[string][]string{}}
-	chart, helm := filepath.Join("..", "..", ".package", "helm"), "helm"
-	if _, err := exec.LookPath(helm); err != nil { // make deps puts it there
-		helm = filepath.Join("..", "..", ".tools", "helm", "bin", "helm")
-	}
-	if said := launchTool(t, nil, helm, "lint", "--strict", chart); said != "" {
+	if said := launchTool(t, nil, helmProgram(), "lint", "--strict", chartFolder); said != "" {
 		t.Fatal(said)
 	}
-	rendered, err := exec.CommandContext(t.Context(), helm, "template", "suodi", chart, "--set", "baseURL=http://"+domain, "--set", "control.args={--log-level=warn}").Output()
-	must(t, err)
-	for all := yaml.NewDecoder(bytes.NewReader(rendered)); ; {
-		var object struct {
-			Kind     string
-			Metadata struct{ Name string }
-			Spec     struct {
-				Template struct {
-					Spec struct{ Containers []struct{ Args []string } }
-				}
-			}
-		}
-		if err := all.Decode(&object); errors.Is(err, io.EOF) {
-			return p
-		} else if must(t, err); object.Kind == "StatefulSet" {
-			p.args[object.Metadata.Name] = object.Spec.Template.Spec.Containers[0].Args
-		}
+	sets := renderSets(t, "--set", "baseURL=http://"+domain, "--set", "control.args={--log-level=warn}")
+	for name, set := range sets {
+		p.args[name] = set.Spec.Template.Spec.Containers[0].Args
 	}
+	return p
 }
 
 // move gives every pod another address.

@@ -37,6 +37,9 @@ spec:
     metadata: {labels: {{ include "suodi.labels" $role }}}
     spec:
       {{- include "suodi.pod" $role | nindent 6 }}
+      {{- with .Values.control.serviceAccount }}
+      serviceAccountName: {{ . }}
+      {{- end }}
       containers:
         - name: suodi
           {{- include "suodi.container" $role | nindent 10 }}

@@ -1,5 +1,6 @@
 {{- $name := printf "%s-edge" .Release.Name }}
 {{- $role := dict "root" . "role" "edge" }}
+{{- $canSleep := semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}
 apiVersion: v1
 kind: Service
 metadata: {name: {{ $name }}, labels: {{ include "suodi.labels" $role }}}
@@ -22,6 +23,7 @@ spec:
   replicas: {{ .Values.edges.count }}
   serviceName: {{ $name }}
   podManagementPolicy: Parallel
+  minReadySeconds: 35 # a load balancer takes up a new edge before the next one stops
   selector: {matchLabels: {{ include "suodi.labels" $role }}}
   template:
     metadata: {labels: {{ include "suodi.labels" $role }}}
@@ -30,6 +32,11 @@ spec:
       containers:
         - name: suodi-edge
           {{- include "suodi.container" $role | nindent 10 }}
+          # An edge serves for 35 s after its pod is deleted: load balancers check every 10 s, and want up to three
+          # failures. Where it can, it stays ready for most of that time, since nodes drop traffic for a pod that is not.
+          {{- if $canSleep }}
+          lifecycle: {preStop: {sleep: {seconds: 25}}}
+          {{- end }}
           command: [/usr/bin/suodi-edge]
           args:
             - --data=/var/lib/suodi
@@ -38,7 +45,7 @@ spec:
             - --listen=:8080
             - --tls=:8443
             - --probe=:9100
-            - --drain-delay=10s
+            - --drain-delay={{ ternary "10s" "35s" $canSleep }}
             {{- range .Values.edges.args }}
             - {{ . | quote }}
             {{- end }}
