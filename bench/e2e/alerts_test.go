@@ -35,11 +35,18 @@ var minutes = regexp.MustCompile(`\[\d+m\]`)
 
 func newWatch(t *testing.T, rules string, targets ...string) *watch {
 	t.Helper()
-	w, dir := &watch{t, freeAddress(t), time.Now()}, t.TempDir()
 	rules = regexp.MustCompile(`for: \w+`).ReplaceAllString(minutes.ReplaceAllString(rules, "[15s]"), "for: 0s")
-	config := fmt.Sprintf("global: {scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s}\nrule_files: [rules.yml]\n"+
+	config := fmt.Sprintf("global: {scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s}\n"+
+		"rule_files: [suodi.rules.yml]\n"+
 		"scrape_configs: [{job_name: suodi, authorization: {credentials: %s}, static_configs: [{targets: ['%s']}]}]\n", token, strings.Join(targets, "','"))
-	for name, text := range map[string]string{"rules.yml": rules, "prometheus.yml": config} {
+	return startPrometheus(t, config, rules)
+}
+
+// startPrometheus starts one with a configuration, which may name the rules as suodi.rules.yml.
+func startPrometheus(t *testing.T, config, rules string) *watch {
+	t.Helper()
+	w, dir := &watch{t, freeAddress(t), time.Now()}, t.TempDir()
+	for name, text := range map[string]string{"suodi.rules.yml": rules, "prometheus.yml": config} {
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	cmd := exec.Command("prometheus", "--config.file", filepath.Join(dir, "prometheus.yml"), "--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", w.address)

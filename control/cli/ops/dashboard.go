@@ -13,28 +13,34 @@ type panel struct {
 	queries     [][2]string
 }
 
-// panels are two in a row, what concerns visitors first.
+// panels are two in a row, what concerns visitors first. Rates are of five minutes: they need two samples, and
+// Prometheus takes one a minute unless it is told otherwise.
 var panels = []panel{
-	{"Visits", "reqps", [][2]string{{"{{answer}}", `sum by (answer) (rate(suodi_edge_visits_total[1m])) > 0`}}},
+	{"Visits", "reqps", [][2]string{{"{{answer}}", `sum by (answer) (rate(suodi_edge_visits_total[5m])) > 0`}}},
 	{"Redirect time", "s", [][2]string{
-		{"median", `histogram_quantile(0.5, sum by (le) (rate(suodi_edge_visit_seconds_bucket{answer="redirected"}[1m])))`},
-		{"99th percentile", `histogram_quantile(0.99, sum by (le) (rate(suodi_edge_visit_seconds_bucket{answer="redirected"}[1m])))`},
+		{"median", `histogram_quantile(0.5, ` + redirectTimes + `)`},
+		{"99th percentile", `histogram_quantile(0.99, ` + redirectTimes + `)`},
 	}},
 	{"Edge lag behind the cluster", "s", [][2]string{{"{{edge}}", `max by (edge) (suodi_connected_edge_behind_seconds)`}}},
 	{"Edges lost or stale", "short", [][2]string{{"lost", `max(suodi_lost_edges)`}, {"stale", `sum(suodi_edge_feed_stale)`}}},
 	{"Open connections", "short", [][2]string{{"{{instance}}", `suodi_edge_connections`}}},
 	{"Clicks not counted yet", "short", [][2]string{{"{{instance}}", `suodi_edge_clicks_unsent`}}},
-	{"API requests", "reqps", [][2]string{{"{{status}}", `sum by (status) (rate(suodi_api_requests_total[1m]))`}}},
+	{"API requests", "reqps", [][2]string{{"{{status}}", `sum by (status) (rate(suodi_api_requests_total[5m]))`}}},
 	{"Slowest API operations (average)", "s", [][2]string{{
 		"{{operation}}", `topk(5, sum by (operation) (rate(suodi_api_request_seconds_sum[5m])) / sum by (operation) (rate(suodi_api_request_seconds_count[5m])))`,
 	}}},
 	{"Healthy voters", "short", [][2]string{{"healthy", `max(suodi_healthy_voters)`}, {"all", `max(suodi_voters)`}}},
-	{"Time to commit a change (99th percentile)", "s", [][2]string{{"{{instance}}", `histogram_quantile(0.99, sum by (instance, le) (rate(suodi_raftstore_commit_seconds_bucket[1m])))`}}},
+	{"Time to commit a change (99th percentile)", "s", [][2]string{{
+		"{{instance}}",
+		`histogram_quantile(0.99, sum by (instance, le) (rate(suodi_raftstore_commit_seconds_bucket[5m])))`,
+	}}},
 	{"Free disk space", "bytes", [][2]string{{"{{instance}}", `suodi_disk_free_bytes`}}},
 	{"Age of the last backup", "s", [][2]string{{"full", `time() - max(suodi_backup_last_timestamp_seconds)`}, {"changes", `time() - max(suodi_backup_changes_timestamp_seconds)`}}},
 	{"Pending webhook events", "short", [][2]string{{"{{webhook}}", `max by (webhook) (suodi_webhook_waiting_events)`}}},
-	{"CPU usage", "percentunit", [][2]string{{"{{instance}}", `rate(process_cpu_seconds_total{job="suodi"}[1m])`}}},
+	{"CPU usage", "percentunit", [][2]string{{"{{instance}}", `rate(process_cpu_seconds_total{job="suodi"}[5m])`}}},
 }
+
+const redirectTimes = `sum by (le) (rate(suodi_edge_visit_seconds_bucket{answer="redirected"}[5m]))`
 
 const (
 	panelWidth, panelHeight = 12, 8

@@ -198,3 +198,16 @@ func TestAlertsWithRefusedAddress(t *testing.T) {
 		t.Errorf("it is not said what the rules lack: %q", &said)
 	}
 }
+
+// A rate needs two samples, also if one is missed and Prometheus takes them at its default interval of a minute.
+func TestWindowsHoldSamples(t *testing.T) {
+	t.Parallel()
+	short := regexp.MustCompile(`\[(\d+s|[1-3]m)\]`)
+	for _, p := range panels {
+		for _, q := range p.queries {
+			if short.MatchString(q[1]) {
+				t.Errorf("%s has too short a window: %s", p.title, q[1])
+			}
+		}
+	}
+}
