@@ -90,3 +90,31 @@ func TestClickID(t *testing.T) {
 		t.Errorf("script: %d, %d bytes", script.status, len(script.body))
 	}
 }
+
+// Ad networks also post their reports, with the fields in the query, in a form or in JSON.
+func TestPostback(t *testing.T) {
+	t.Parallel()
+	server := newSite(t)
+	putChain(t, server, &feedpb.Chain{})
+	putLink(t, server, "shop", func(f *link.RecordFields) { f.UTM = "sclid=" })
+	target, err := url.Parse(fetch(t, server, "/shop", request{}).header.Get("Location"))
+	check(t, err)
+	id := target.Query().Get("sclid")
+	const multipart = "--b\r\nContent-Disposition: form-data; name=\"value\"\r\n\r\n1\r\n--b--\r\n"
+	for _, test := range []struct {
+		query, kind, body string
+		want              int
+	}{
+		{"click=" + id + "&value=1&currency=EUR", "", "", http.StatusNoContent},
+		{"", "application/x-www-form-urlencoded", "click=" + id + "&value=1&currency=EUR", http.StatusNoContent},
+		{"", "application/json", `{"click":"` + id + `","value":1,"currency":"EUR"}`, http.StatusNoContent},
+		{"click=" + id, "application/json", `{"value":"much"}`, http.StatusBadRequest},
+		{"click=" + id, "multipart/form-data; boundary=b", multipart, http.StatusBadRequest},
+	} {
+		header := map[string]string{"Content-Type": test.kind}
+		posted := request{method: http.MethodPost, form: test.body, header: header}
+		if got := fetch(t, server, "/.conversion?"+test.query, posted); got.status != test.want {
+			t.Errorf("%+v: %d %s", test, got.status, got.body)
+		}
+	}
+}

@@ -24,6 +24,12 @@ import (
 // browse starts a browser that resolves no names.
 func browse(t *testing.T) context.Context {
 	t.Helper()
+	return browseResolving(t, "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost")
+}
+
+// browseResolving starts a browser that resolves names by Chromium's host resolver rules.
+func browseResolving(t *testing.T, rules string) context.Context {
+	t.Helper()
 	program := os.Getenv("CHROMIUM")
 	if program == "" {
 		program = "chromium"
@@ -33,7 +39,7 @@ func browse(t *testing.T) context.Context {
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.DisableGPU, chromedp.WSURLReadTimeout(patience),
-		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"),
+		chromedp.Flag("host-resolver-rules", rules), chromedp.Flag("no-proxy-server", true),
 		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("lang", "en-GB"),
 	)
 	allocator, cancel := chromedp.NewExecAllocator(t.Context(), options...)

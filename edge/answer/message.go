@@ -19,7 +19,7 @@ type Request struct {
 	Host, Target []byte
 	// Headers have names in canonical form, such as User-Agent. There is at most one Cookie header.
 	Headers []Header
-	// Body is read only if it is a URL-encoded form that is posted.
+	// Body is read only if it is posted: a password's form, or the report of a sale.
 	Body []byte
 	// ReadBody, if it is not nil, reads the Body when a visit needs it. It may wait. A door that streams bodies to
 	// origins sets it in place of Body.

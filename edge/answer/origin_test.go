@@ -147,3 +147,19 @@ func TestDomainHeaders(t *testing.T) {
 		t.Errorf("a header of two lines: %v\n%s", err, shown(got))
 	}
 }
+
+// On a site, whose door streams bodies, a postback's is asked for.
+func TestSiteReadsPostback(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.frontOrigin(t, func(*feedpb.Domain) {})
+	request, reads := newPost("/.conversion", ""), 0
+	request.ReadBody = func() []byte {
+		reads++
+		return []byte("value=1")
+	}
+	if got := s.send(request); reads != 1 || got.Status == 405 || got.Status == passed {
+		t.Errorf("status %d, and the body was read %d times", got.Status, reads)
+	}
+	s.wantStatuses(t, map[string]int{"PUT /.conversion": 405})
+}

@@ -60,6 +60,9 @@ func (v *visit) readKey() flow {
 	if string(path) == "/" {
 		return v.findVacancy(vacancyRoot)
 	}
+	if v.post && string(path) == pathSale {
+		return v.answerPostedSale()
+	}
 	if v.answerReserved(path) == proceed {
 		return v.readSlug(path)
 	}

@@ -7,7 +7,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"net/netip"
-	"net/url"
 	"strconv"
 	"time"
 
@@ -55,8 +54,8 @@ func (v *visit) answerSale() flow {
 	return stop
 }
 
-// takeSale stores the sale that the query describes. Anybody can send one, so it stays unconfirmed until the shop's own
-// server reports the same order.
+// takeSale stores the sale that the request describes. Anybody can send one, so it stays unconfirmed until the shop's
+// own server reports the same order.
 func (v *visit) takeSale() (status int, err error) {
 	keys := v.keys()
 	if keys == nil {
@@ -85,11 +84,11 @@ func (v *visit) takeSale() (status int, err error) {
 	return statusNoContent, nil
 }
 
-// readSale reads the report in the query.
+// readSale reads the report in the request.
 func (v *visit) readSale() (*sales.Report, error) {
-	query, err := url.ParseQuery(string(v.query))
+	query, err := v.saleFields()
 	if err != nil {
-		return nil, errSaleValue
+		return nil, err
 	}
 	value, err := strconv.ParseFloat(cmp.Or(query.Get("value"), "0"), 64)
 	switch {
