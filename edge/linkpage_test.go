@@ -95,3 +95,16 @@ func TestLinkPageIsSmall(t *testing.T) {
 		t.Errorf("%d bytes, %d pictures", len(got.body), n)
 	}
 }
+
+// A button may write a mail or call a number. Nothing is added to such an address.
+func TestButtonIntoAnApp(t *testing.T) {
+	t.Parallel()
+	server := newSite(t)
+	for _, address := range []string{"mailto:hello@example.org?subject=Tea", "tel:+49301234"} {
+		putPage(t, server, link.ButtonFields{ID: 1, Title: "Reach us", URL: address})
+		got := fetch(t, server, "/tea?_b=1", request{})
+		if got.status != http.StatusOK || !strings.Contains(got.body, `href="`+address+`"`) {
+			t.Errorf("%s: %d %s", address, got.status, got.body)
+		}
+	}
+}

@@ -93,7 +93,9 @@ const (
 	PathsVersion  = 8 // links have old addresses and lead to paths; loops among them are refused
 	twinVersion   = 8 // a new slug must differ from others in more than variation selectors
 	originVersion = 8 // domains have origins and headers
-	workerVersion = 8 // there are workers
+
+	appButtonVersion = 8 // buttons of pages may lead into apps, as with mailto: and tel:
+	workerVersion    = 8 // there are workers
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -217,6 +219,9 @@ func linkVersion(l *statepb.Link) uint32 {
 	if len(l.GetLive().GetFormerTopics()) > 0 {
 		required = formerTopicVersion
 	}
+	if slices.ContainsFunc(l.GetPage().GetButtons(), opensApp) {
+		required = appButtonVersion
+	}
 	if needsPathsVersion(l) {
 		required = PathsVersion
 	}
@@ -226,6 +231,10 @@ func linkVersion(l *statepb.Link) uint32 {
 		}
 	}
 	return required
+}
+
+func opensApp(button *statepb.Button) bool {
+	return !strings.HasPrefix(button.GetUrl(), "https:") && !strings.HasPrefix(button.GetUrl(), "http:")
 }
 
 // deliveryVersion is the cluster version required by a delivery's event, which may contain groups.

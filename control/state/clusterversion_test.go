@@ -135,6 +135,13 @@ func TestRequiredVersion(t *testing.T) {
 			t.Errorf("%s needs version %d; want 2", name, needs)
 		}
 	}
+	for address, isNew := range map[string]bool{"https://example.org/": false, "mailto:hello@example.org": true} {
+		page := createLink(&statepb.Link{Page: &statepb.LinkPage{Buttons: []*statepb.Button{{Url: address}}}})
+		needs := state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{page}})
+		if (needs == 8) != isNew {
+			t.Errorf("a button to %s needs version %d", address, needs)
+		}
+	}
 	if needs := state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{createLink(&statepb.Link{Note: "x"})}}); needs != 4 {
 		t.Errorf("a link with a note needs version %d; want 4", needs)
 	}

@@ -112,7 +112,8 @@
 //	  25 yes  if missing       nothing: on a site, the link answers only after the origin has answered 404 or 410
 //
 // The URLs in sections 1, 4, 9, 10 and 11 may be paths, which begin with exactly one slash. An edge that does not know
-// paths takes such a record for malformed, and serves 503 for its link.
+// paths takes such a record for malformed, and serves 503 for its link. So does an edge that knows only http and https
+// in section 23, where URLs may have the scheme of an app.
 //
 // An empty set, an empty URL and everything else that is not used has no section, so that equal
 // links have equal bytes. Edges may skip the fallback: one that does not know it answers 410

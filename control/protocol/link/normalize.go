@@ -38,7 +38,7 @@ func (l *Link) Normalize(policy DestinationPolicy) Problems {
 	l.normalizeShown(&p, policy)
 	l.normalizeLive(&p, policy)
 	l.normalizeWeek(&p, policy)
-	l.normalizePage(&p)
+	l.normalizePage(&p, policy)
 	if len(p) == 0 {
 		l.checkApp(&p)
 		l.checkOldAddresses(&p)

@@ -30,7 +30,7 @@ type Page struct {
 type Button struct {
 	ID      uint32     `json:"id,omitempty" doc:"Number of the button within the link, by which its clicks are counted. If left out, a button with the same title keeps its number and a new one gets the next."`
 	Title   string     `json:"title" doc:"Text on the button, at most 60 characters."`
-	URL     string     `json:"url" doc:"Where it leads: an http or https address, which may be another short link."`
+	URL     string     `json:"url" doc:"Where it leads: an http or https address, which may be another short link, or one such as mailto: or tel: whose scheme is in the domain's app_schemes."`
 	Picture string     `json:"picture,omitempty" doc:"Small square picture: a data URL with a PNG, JPEG or WebP file, at most 2,048 bytes. Default: the first letter of the title."`
 	From    *time.Time `json:"from,omitempty" doc:"When it appears; default: immediately."`
 	Until   *time.Time `json:"until,omitempty" doc:"When it disappears; default: never."`
@@ -65,7 +65,7 @@ func (p *Page) inherit(old []Button, last *uint32) {
 }
 
 // normalizePage normalizes the page of a link. Its buttons may lead to links of our own: visitors choose each step.
-func (l *Link) normalizePage(p *Problems) {
+func (l *Link) normalizePage(p *Problems, policy DestinationPolicy) {
 	if l.Page == nil {
 		return
 	}
@@ -79,7 +79,7 @@ func (l *Link) normalizePage(p *Problems) {
 	page := Page{Text: cleanPeoplesText(p, "page.text", l.Page.Text, limit{MaxTitle, "characters"})}
 	size := 2*len(html.EscapeString(l.Title)) + len(html.EscapeString(page.Text))
 	for i, b := range l.Page.Buttons {
-		b.normalize(p, "page.buttons["+itoa(i)+"]")
+		b.normalize(p, "page.buttons["+itoa(i)+"]", DestinationPolicy{Schemes: policy.Schemes})
 		if b.ID > maxButtonID || b.ID != 0 && slices.ContainsFunc(page.Buttons, func(other Button) bool { return other.ID == b.ID }) {
 			p.add("page.buttons["+itoa(i)+"].id", itoa(int(b.ID)), "belongs to another button, or is above 255", "leave it out")
 		}
@@ -91,12 +91,13 @@ func (l *Link) normalizePage(p *Problems) {
 	}
 }
 
-func (b *Button) normalize(p *Problems, field string) {
+func (b *Button) normalize(p *Problems, field string, policy DestinationPolicy) {
 	b.Title = cleanPeoplesText(p, field+".title", b.Title, limit{maxButton, "characters"})
 	if b.Title == "" {
 		p.add(field+".title", "", "is missing", "add a title that says what the button opens")
 	}
-	if b.URL = cleanURL(p, field+".url", b.URL, DestinationPolicy{}); b.URL == "" {
+	b.URL = cleanURL(p, field+".url", b.URL, policy)
+	if b.URL == "" {
 		p.add(field+".url", "", "is missing", "specify an address that begins with https:// or http://")
 	}
 	if b.Picture != "" && !isSmallPicture([]byte(b.Picture), maxPicture) {
@@ -216,7 +217,7 @@ func checkPage(body []byte) error {
 	buttons := ButtonReader{rest: rest}
 	for n := 0; len(buttons.rest) > 0; n++ {
 		if n == maxButtons || !buttons.Next() || buttons.ID == 0 || !utf8.Valid(buttons.Title) || len(buttons.Picture) > 0 && !isSmallPicture(buttons.Picture, maxPicture) ||
-			!bytes.HasPrefix(buttons.URL, []byte("http")) || !SafeLocation(buttons.URL) {
+			!SafeLocation(buttons.URL) {
 			return malformed("a button on its page is invalid")
 		}
 	}
