@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
+	"iter"
 	"net/netip"
 	"strings"
 
@@ -77,13 +78,31 @@ func ParseText(text string) (list *List, wrong []*LineError, more int, err error
 	return list, wrong, more, nil
 }
 
+// Lines is strings.Lines for a text whose lines may also end in a carriage return alone, as Excel for Mac writes them.
+func Lines(text string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for rest := range strings.Lines(text) {
+			for rest != "" {
+				end := strings.IndexByte(rest, '\r') + 1
+				if end == 0 || rest[end:] == "\n" {
+					end = len(rest)
+				}
+				if !yield(rest[:end]) {
+					return
+				}
+				rest = rest[end:]
+			}
+		}
+	}
+}
+
 // Read calls add with each line of a text, without white space around it and without a comment, which begins with
 // one of the signs; with none, only lines that begin with # and a space are comments. Add returns what is wrong with
 // the line.
 func (l *List) Read(all, signs string, add func(text string) (reason string)) (wrong []*LineError, more int, err error) {
-	l.Hosts = make([]string, 0, min(strings.Count(all, "\n"), MaxEntries)+1)
+	l.Hosts = make([]string, 0, min(max(strings.Count(all, "\n"), strings.Count(all, "\r")), MaxEntries)+1)
 	n := 0
-	for line := range strings.Lines(all) {
+	for line := range Lines(all) {
 		if n++; len(line) > maxLine {
 			return nil, 0, fmt.Errorf("a line of more than %d bytes; write one entry per line", maxLine)
 		}

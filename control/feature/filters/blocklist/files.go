@@ -1,7 +1,6 @@
 package blocklist
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -181,9 +180,8 @@ func (f *Files) apply(ctx context.Context, file, name string, text []byte) error
 // readDirectives reads the lines "#! action: ban" and "#! reason: …" at the beginning of
 // a file.
 func readDirectives(text []byte, list *statepb.Blocklist) error {
-	lines := bufio.NewScanner(bytes.NewReader(text))
-	for lines.Scan() {
-		directive, ok := strings.CutPrefix(lines.Text(), "#!")
+	for line := range safety.Lines(string(text)) {
+		directive, ok := strings.CutPrefix(strings.TrimRight(line, "\r\n"), "#!")
 		if !ok {
 			break
 		}
