@@ -180,6 +180,9 @@ func TestRobotRefusesOneText(t *testing.T) {
 	}{
 		`{"errcode":310000,"errmsg":"keywords not in content"}`: {1, "acd", true},
 		`{"errcode":310000,"errmsg":"关键词不匹配"}`:                  {1, "acd", true},
+		`{"errcode":430101,"errmsg":"unsafe link"}`:             {1, "acd", true},
+		`{"errcode":430104,"errmsg":"unsuitable content"}`:      {1, "acd", true},
+		`{"errcode":410100,"errmsg":"send too fast"}`:           {4, "abcd", false},
 		`{"errcode":40035,"errmsg":"invalid parameter"}`:        {4, "acdb", false},
 	} {
 		o := newOutbox(&statepb.Webhook{Name: "h", Url: "https://hooks.example/", Format: webhook.DingTalk}, about("a", "b", "c", "d")...)

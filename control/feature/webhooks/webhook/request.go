@@ -47,9 +47,10 @@ func refusalOf(err error) refusalKind {
 // one text, or all.
 var (
 	// tooFast: all messages must wait.
-	tooFast = []int{45009, 45033, 130101, 660026, 11232}
-	// badText: WeCom's for a text that is too long, and Feishu's for one without a keyword.
-	badText = []int{40058, 45002, 19024}
+	tooFast = []int{45009, 45033, 130101, 410100, 660026, 11232}
+	// badText: WeCom's for a text that is too long, Feishu's for one without a keyword, and DingTalk's for links,
+	// words, pictures and other content that it refuses.
+	badText = []int{40058, 45002, 19024, 430101, 430102, 430103, 430104}
 )
 
 // dingTalkSecurity is DingTalk's error for a text without a keyword, but also for a wrong signature.
