@@ -29,6 +29,8 @@ import (
 
 const (
 	table = "suodi_clicks"
+	// waitForInsert is the setting that makes a server answer an insert only when it is stored.
+	waitForInsert = "wait_for_async_insert"
 	// every is how often new clicks are sent, and maxBatch how many bytes of them at once.
 	every, maxBatch = 2 * time.Second, 4 << 20
 	// keptByEdges is for how long edges keep clicks to send them again after a restore.
@@ -45,6 +47,8 @@ type Copier struct {
 	Logger    *slog.Logger
 
 	days map[clicks.Day]*day // nil: it is not known what the table has
+	// mayDefer says that the server can answer an insert before it has stored it, unless it is told to wait.
+	mayDefer bool
 }
 
 // day is what is known of a day's blocks.
@@ -90,6 +94,13 @@ func (c *Copier) copyNew(ctx context.Context) error {
 
 // begin creates the table, and asks what it has.
 func (c *Copier) begin(ctx context.Context) error {
+	// Servers before 21.11 do not know the setting, and refuse statements that come with it.
+	c.mayDefer = false
+	known, err := c.do(ctx, "SELECT name FROM system.settings WHERE name = '"+waitForInsert+"'", nil)
+	if err != nil {
+		return err
+	}
+	c.mayDefer = len(known) > 0
 	columns := "day Date, at DateTime, domain String"
 	for d := range clicks.Dimensions {
 		columns += ", `" + d.String() + "` String"
@@ -147,7 +158,7 @@ func (c *Copier) next(ctx context.Context) (rows []byte, err error) {
 			var yield func(*clicks.Row)
 			if name > d.sent {
 				if last := hex.EncodeToString(d.read); last != d.sent {
-					again = fmt.Sprintf("day = '%s' AND block > '%s' AND block <= '%s' AND at > now() - %d", of, last, d.sent, keptByEdges/time.Second)
+					again = sentAgain(of, last, d.sent)
 					d.sent = last
 					return errFull
 				}
@@ -177,6 +188,13 @@ func (c *Copier) next(ctx context.Context) (rows []byte, err error) {
 	return rows, err
 }
 
+// sentAgain returns the condition for the clicks of some blocks that edges still have. It names a time, because
+// replicated tables refuse now() in a deletion.
+func sentAgain(of clicks.Day, after, upTo string) string {
+	since := time.Now().Add(-keptByEdges).Unix()
+	return fmt.Sprintf("day = '%s' AND block > '%s' AND block <= '%s' AND at > toDateTime(%d)", of, after, upTo, since)
+}
+
 var escape = strings.NewReplacer("\\", "\\\\", "\t", "\\t", "\n", "\\n")
 
 // append appends the properties of a click, each with a tab behind it.
@@ -203,6 +221,10 @@ func (c *Copier) do(ctx context.Context, statement string, data []byte) ([]byte,
 	}
 	query := to.Query()
 	query.Set("query", statement)
+	query.Set("wait_end_of_query", "1") // Otherwise an error may follow the status 200.
+	if c.mayDefer {
+		query.Set(waitForInsert, "1")
+	}
 	to.RawQuery = query.Encode()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, to.String(), bytes.NewReader(data))
 	if err != nil {

@@ -2,6 +2,7 @@ package clickhouse_test
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"maps"
@@ -26,6 +27,7 @@ type warehouse struct {
 	fails bool   // after it has stored what it got
 	last  string // block of the newest click
 	rows  map[string]string
+	isOld bool // it has no asynchronous inserts
 }
 
 func (w *warehouse) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -33,7 +35,16 @@ func (w *warehouse) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body != nil {
 		body, _ = io.ReadAll(r.Body)
 	}
-	switch statement := r.URL.Query().Get("query"); {
+	settings := r.URL.Query()
+	switch statement := settings.Get("query"); {
+	case w.isOld && settings.Has("wait_for_async_insert"):
+		status, answer = http.StatusNotFound, "Unknown setting"
+	case strings.HasPrefix(statement, "SELECT name FROM system.settings"):
+		if !w.isOld {
+			answer = "wait_for_async_insert\n"
+		}
+	case len(body) > 0 && !w.isOld && settings.Get("wait_for_async_insert") != "1":
+		// The user's profile does not wait, and the insert is lost after the answer.
 	case strings.HasPrefix(statement, "CREATE TABLE IF NOT EXISTS suodi_clicks (day Date, at DateTime, domain String, `platform` String"):
 	case strings.HasPrefix(statement, "SELECT day, max(block) FROM suodi_clicks"):
 		if w.last != "" {
@@ -48,7 +59,10 @@ func (w *warehouse) RoundTrip(r *http.Request) (*http.Response, error) {
 		if w.fails {
 			status = http.StatusServiceUnavailable
 		}
-	case strings.HasPrefix(statement, "ALTER TABLE suodi_clicks DELETE WHERE day = '"+day.String()+"' AND block > '") && strings.HasSuffix(statement, "' AND at > now() - 172800"):
+	case strings.Contains(statement, "now()"):
+		status, answer = http.StatusBadRequest, "Replicated tables take only deterministic functions in mutations"
+	case strings.HasPrefix(statement, "ALTER TABLE suodi_clicks DELETE WHERE day = '"+day.String()+"' AND block > '") &&
+		strings.HasSuffix(statement, fmt.Sprintf("' AND at > toDateTime(%d)", time.Now().Add(-48*time.Hour).Unix())):
 		blocks := strings.Split(statement, "'")
 		maps.DeleteFunc(w.rows, func(place, _ string) bool {
 			block, _, _ := strings.Cut(place, " ")
@@ -66,8 +80,18 @@ const day clicks.Day = 20_000
 // edges send clicks again to a state that was restored.
 func TestCopier(t *testing.T) {
 	t.Parallel()
+	testCopier(t, &warehouse{rows: map[string]string{}})
+}
+
+func TestCopierWithOldServer(t *testing.T) {
+	t.Parallel()
+	testCopier(t, &warehouse{rows: map[string]string{}, isOld: true})
+}
+
+func testCopier(t *testing.T, server *warehouse) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		cluster, server := statetest.New(t), &warehouse{rows: map[string]string{}}
+		cluster := statetest.New(t)
 		writer, spool, at := &clicks.RowWriter{}, clicks.NewSpool(), uint64(0)
 		click := func(slug string) {
 			texts := [clicks.RowTables]uint32{writer.Number(clicks.LinkTable, []byte(statetest.Domain+"\x00"+slug)), writer.Number(clicks.ClientTable, []byte("wechat\x00ios")), writer.Number(clicks.PlaceTable, []byte("DE"))}
