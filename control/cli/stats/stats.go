@@ -37,6 +37,7 @@ type question struct {
 	step      string
 	limit     int
 	format    string
+	excel     bool
 }
 
 // Command returns the command stats.
@@ -61,6 +62,12 @@ comes on two days counts twice.`,
   suodi stats --missing            # slugs that visitors tried, but that do not exist
   suodi stats --by slug --limit 1000 --format csv > links.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if q.excel && (c.JSON || q.format == "ndjson") {
+				return usage.Wrong(cmd, "--excel writes CSV; leave out --json and --format ndjson")
+			}
+			if q.excel {
+				q.format = "csv"
+			}
 			if err := q.check(cmd); err != nil {
 				return err
 			}
@@ -93,6 +100,7 @@ comes on two days counts twice.`,
 	flags.StringVar(&q.step, "step", "", "list clicks by `unit` of time: minute (of the last two hours), hour, day, week, month, year")
 	flags.IntVar(&q.limit, "limit", q.limit, "maximum `number` of values")
 	flags.StringVar(&q.format, "format", "", "`format` of the output: csv or ndjson")
+	flags.BoolVar(&q.excel, "excel", false, "write CSV with a byte order mark, so that Excel reads all scripts")
 	usage.Complete(cmd, "domain", c.CompleteDomains)
 	for name, words := range map[string][]string{
 		"by": groupings, "step": {"minute", "hour", "day", "week", "month", "year"}, "format": {"csv", "ndjson"},
@@ -160,7 +168,7 @@ func (q *question) list(ctx context.Context, c *command.Line, s *command.Session
 	}
 	defer func() { _ = clicks.Close() }() // it was only read
 	if q.format != "" || c.JSON {
-		if _, err := io.Copy(c.Stdout, clicks); err != nil {
+		if _, err := io.Copy(c.Stdout, io.MultiReader(strings.NewReader(q.fileStart()), clicks)); err != nil {
 			return fmt.Errorf("the list was cut off; the output is incomplete: %w", err)
 		}
 		return nil
@@ -181,6 +189,21 @@ func (q *question) list(ctx context.Context, c *command.Line, s *command.Session
 	}
 }
 
+// fileStart returns what precedes the rows. Without a byte order mark, Excel reads CSV in the system's own encoding.
+func (q *question) fileStart() string {
+	if q.excel {
+		return "\ufeff"
+	}
+	return ""
+}
+
+func (q *question) writeFile(to io.Writer, rows [][]field) error {
+	if _, err := io.WriteString(to, q.fileStart()); err != nil {
+		return err
+	}
+	return writeRows(to, q.format, rows)
+}
+
 // answer sends the query and prints the result.
 func (q *question) answer(ctx context.Context, c *command.Line, s *command.Session) error {
 	switch {
@@ -193,7 +216,7 @@ func (q *question) answer(ctx context.Context, c *command.Line, s *command.Sessi
 		}
 		scope := q.scope(period{top.From, top.To, top.TimeZone, top.Limited})
 		if q.format != "" {
-			return writeRows(c.Stdout, q.format, withScope(topRows(top), scope))
+			return q.writeFile(c.Stdout, withScope(topRows(top), scope))
 		}
 		c.Say("%s", output.Printable(scope))
 		return q.showTop(c, top)
@@ -204,7 +227,7 @@ func (q *question) answer(ctx context.Context, c *command.Line, s *command.Sessi
 		}
 		scope := q.scope(period{series.From, series.To, series.TimeZone, series.Limited})
 		if q.format != "" {
-			return writeRows(c.Stdout, q.format, withScope(seriesRows(series), scope))
+			return q.writeFile(c.Stdout, withScope(seriesRows(series), scope))
 		}
 		c.Say("%s", output.Printable(scope))
 		return showSeries(c, series)
