@@ -115,6 +115,9 @@ func drawCommand(c *command.Line) *cobra.Command {
   suodi link qr hello -o posters.zip --source station --source airport --source 'shop window'`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := refuseZeros(cmd); err != nil {
+				return err
+			}
 			options, err := f.options()
 			if err != nil {
 				return usage.Wrong(cmd, "%s", err)
@@ -141,6 +144,20 @@ func drawCommand(c *command.Line) *cobra.Command {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
 	return cmd
+}
+
+// refuseZeros refuses a 0 that was typed, as the API does: package qr would take it for the default.
+func refuseZeros(cmd *cobra.Command) error {
+	for _, number := range []struct{ flag, hint string }{
+		{"margin", "use at least 1, as scanners need a quiet zone"},
+		{"size", "specify the width in pixels, or leave it out"},
+		{"logo-share", "use at least 1, or leave out the logo"},
+	} {
+		if flag := cmd.Flags().Lookup(number.flag); flag.Changed && flag.Value.String() == "0" {
+			return usage.Wrong(cmd, "--%s 0: %s", number.flag, number.hint)
+		}
+	}
+	return nil
 }
 
 func (f *qrFlags) options() (o qr.Options, err error) {
