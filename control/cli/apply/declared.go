@@ -284,6 +284,8 @@ func readThing(k kind, node *yaml.Node, standard defaults) (*declared, error) {
 		types["fields"] = reflect.TypeFor[link.Link]()
 	case "domain":
 		types["headers"] = reflect.TypeFor[map[string]string]()
+	case "campaign":
+		types["start"], types["end"] = reflect.TypeFor[day](), reflect.TypeFor[day]()
 	case "blocklist", "list":
 		types["entries"] = reflect.TypeFor[[]string]()
 	}

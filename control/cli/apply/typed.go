@@ -149,6 +149,8 @@ func (y typing) scalar(name string, node *yaml.Node, t reflect.Type, decoded any
 		return decoded, nil
 	case t == reflect.TypeFor[*time.Time](), t == reflect.TypeFor[time.Time]():
 		return y.time(name, node.Value)
+	case t == reflect.TypeFor[day]():
+		return readDay(node.Value)
 	case t != nil && (t.Kind() == reflect.String || reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())):
 		return node.Value, nil
 	case t != nil && t.Kind() == reflect.Slice && !reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()):
@@ -182,6 +184,24 @@ func (y typing) time(name, text string) (any, error) {
 		return nil, fmt.Errorf("%q %w; %s", text, err, datetime.Hint(err))
 	}
 	return at.Truncate(time.Second).Format(time.RFC3339), nil
+}
+
+// day is the type of fields that hold a date without a time.
+type day string
+
+// readDay reads a date in any form that a link's times may have, and returns it as the API writes it.
+func readDay(text string) (string, error) {
+	if text == "" {
+		return "", nil
+	}
+	at, err := datetime.Parse(text, datetime.Options{})
+	if err != nil {
+		return "", fmt.Errorf("%q %w; %s", text, err, datetime.Hint(err))
+	}
+	if !at.Day {
+		return "", fmt.Errorf("%q has a time; write only the day, such as 2026-12-01", text)
+	}
+	return at.Format(time.DateOnly), nil
 }
 
 // plain returns fields with the types of decoded JSON.

@@ -87,3 +87,24 @@ func TestOneForList(t *testing.T) {
 		t.Errorf("a tag without a list: %v", err)
 	}
 }
+
+// A campaign's days may be written like a link's times, but not so that they must be guessed.
+func TestCampaignDays(t *testing.T) {
+	t.Parallel()
+	for written, want := range map[string]any{
+		"2037-03-15": "2037-03-15", "15.03.2037": "2037-03-15", "2037/3/15": "2037-03-15", "2037年3月15日": "2037-03-15",
+		"03/04/2037": nil, "2037-03-15 18:00": nil, "soon": nil,
+	} {
+		file := filepath.Join(t.TempDir(), "campaigns.yaml")
+		text := "campaigns:\n  - name: spring\n    start: " + written + "\n    end: " + written + "\n"
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		all, err := readDeclared([]string{file}, defaults{getenv: os.Getenv})
+		if (err != nil) != (want == nil) {
+			t.Errorf("%s: %v", written, err)
+		} else if err == nil && (all.things[0].fields["start"] != want || all.things[0].fields["end"] != want) {
+			t.Errorf("%s: %v, want %s", written, all.things[0].fields, want)
+		}
+	}
+}
