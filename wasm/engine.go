@@ -30,8 +30,8 @@ func init() {
 // engines are the host's runtimes.
 type engines [engineCount]wazero.Runtime
 
-// openEngines makes the runtimes. It panics, as wazero does, where wazero has
-// no compiler for the machine.
+// openEngines makes the runtimes. It panics, as wazero does, where wazero has no compiler for the architecture. Nothing
+// checks that an x86 processor has SSE4.1, which compiled code may use: the manual asks for it.
 func openEngines(ctx context.Context, config Config) (*engines, error) {
 	limits, kind := config.Meter.Limits, wazero.NewRuntimeConfigCompiler
 	if config.Interpret {
