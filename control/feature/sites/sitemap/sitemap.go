@@ -93,6 +93,7 @@ func (b *bounded) Read(into []byte) (int, error) {
 
 func readLines(ctx context.Context, source *bounded, into *List) error {
 	lines := bufio.NewScanner(source)
+	lines.Split(scanAnyLines)
 	addresses := 0
 	for number := 1; lines.Scan() && ctx.Err() == nil; number++ {
 		source.tokenEnd = source.read
@@ -116,6 +117,15 @@ func readLines(ctx context.Context, source *bounded, into *List) error {
 		return &Error{ErrUnknown}
 	}
 	return errors.Join(unreadable(lines.Err()), ctx.Err())
+}
+
+// scanAnyLines is bufio.ScanLines for a file whose lines may also end in a carriage return alone.
+func scanAnyLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	end := bytes.IndexAny(data, "\r\n")
+	if end >= 0 && end+1 < len(data) && data[end] == '\r' && data[end+1] != '\n' {
+		return end + 1, data[:end], nil
+	}
+	return bufio.ScanLines(data, atEOF)
 }
 
 func unreadable(err error) error {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -144,4 +145,17 @@ func FuzzRead(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestLineEnds(t *testing.T) {
+	t.Parallel()
+	want, _, err := read(t, "/menu\n/tea\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range []string{"/menu\r\n/tea\r\n", "/menu\r/tea\r", "/menu\r\r/tea"} {
+		if got, _, err := read(t, file); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: %+v (%v), want %+v", file, got, err, want)
+		}
+	}
 }
