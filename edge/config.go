@@ -175,6 +175,9 @@ func (c Config) validate() error {
 	if c.IOUring != IOUringAuto && c.IOUring != IOUringOn && c.IOUring != IOUringOff {
 		return fmt.Errorf("io_uring: %q: must be auto, on or off", c.IOUring)
 	}
+	if c.IdleTimeout < 0 {
+		return fmt.Errorf("idle-timeout: %s: must be positive, or 0 for the default", c.IdleTimeout)
+	}
 	if c.ProxyProtocol && len(c.Proxies) == 0 {
 		return errors.New("PROXY protocol: specify the proxies that use it")
 	}

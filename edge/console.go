@@ -93,7 +93,7 @@ type consoleProxy struct {
 }
 
 // newConsoleProxy returns a proxy to the API at an address in the form of parseConsole.
-func newConsoleProxy(console string, logger *slog.Logger) (*consoleProxy, error) {
+func newConsoleProxy(console string, idle time.Duration, logger *slog.Logger) (*consoleProxy, error) {
 	address, secure, err := parseConsole(console)
 	if err != nil {
 		return nil, err
@@ -127,7 +127,7 @@ func newConsoleProxy(console string, logger *slog.Logger) (*consoleProxy, error)
 	}
 	p := &consoleProxy{listener: handedListener{conns: make(chan net.Conn), closed: make(chan struct{})}, endStreams: end}
 	p.Handler, p.ErrorLog = proxy, proxy.ErrorLog
-	p.ReadHeaderTimeout, p.IdleTimeout = consoleHeaderTimeout, consoleIdleTimeout
+	p.ReadHeaderTimeout, p.IdleTimeout = consoleHeaderTimeout, max(idle, consoleIdleTimeout)
 	p.ConnContext = func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, visitorKey{}, c) }
 	return p, nil
 }

@@ -174,7 +174,7 @@ func (s *Server) openServices() (err error) {
 		}
 	}
 	if s.config.Console != "" {
-		s.console, err = newConsoleProxy(s.config.Console, s.loggerOf("console"))
+		s.console, err = newConsoleProxy(s.config.Console, s.config.IdleTimeout, s.loggerOf("console"))
 	}
 	return err
 }

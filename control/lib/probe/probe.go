@@ -13,6 +13,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"github.com/pires/go-proxyproto"
 )
 
 // Config configures a Server.
@@ -27,6 +29,9 @@ type Config struct {
 
 // minToken is the shortest token that is hard to guess, in bytes.
 const minToken = 16
+
+// readTimeout is for a request, and for the PROXY header before it.
+const readTimeout = 5 * time.Second
 
 // Check validates an address and a token.
 func Check(address, token string) error {
@@ -43,8 +48,9 @@ func Check(address, token string) error {
 
 // Server serves probes until it is closed.
 type Server struct {
-	http  *http.Server
-	ended chan struct{}
+	listener net.Listener
+	http     *http.Server
+	ended    chan struct{}
 }
 
 // Open starts a server. It returns nil if there is no address.
@@ -57,17 +63,24 @@ func Open(ctx context.Context, c Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("probe address: %w", err)
 	}
-	s := &Server{ended: make(chan struct{}), http: &http.Server{
-		Handler: Handler(c), ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
+	s := &Server{listener: withOptionalHeader(l), ended: make(chan struct{}), http: &http.Server{
+		Handler: Handler(c), ReadTimeout: readTimeout, WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
 		MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(c.Logger.Handler(), slog.LevelDebug),
 	}}
 	go func() {
 		defer close(s.ended)
-		if err := s.http.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		if err := s.http.Serve(s.listener); !errors.Is(err, http.ErrServerClosed) {
 			c.Logger.Error("cannot serve probes", "error", err)
 		}
 	}()
 	return s, nil
+}
+
+// withOptionalHeader lets connections begin with a PROXY header. AWS's Network Load Balancer sends one with its health
+// checks if it sends one with visits. Anybody may send it, since no answer here depends on the client's address.
+func withOptionalHeader(l net.Listener) net.Listener {
+	use := func(proxyproto.ConnPolicyOptions) (proxyproto.Policy, error) { return proxyproto.USE, nil }
+	return &proxyproto.Listener{Listener: l, ConnPolicy: use, ReadHeaderTimeout: readTimeout}
 }
 
 // Close stops the server. It may be called on nil.

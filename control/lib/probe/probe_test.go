@@ -1,7 +1,10 @@
 package probe_test
 
 import (
+	"errors"
 	"io"
+	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -56,6 +59,32 @@ func TestCheck(t *testing.T) {
 		err := probe.Check(test.address, test.token)
 		if test.wrong == "" && err != nil || test.wrong != "" && (err == nil || !strings.Contains(err.Error(), test.wrong)) {
 			t.Errorf("%+v: got %v", test, err)
+		}
+	}
+}
+
+// A load balancer that sends PROXY headers with visits sends them with its health checks, too.
+func TestClusterProxyHeader(t *testing.T) {
+	t.Parallel()
+	config := probe.Config{Address: "127.0.0.1:0", Daemon: answer("ready"), Logger: slog.New(slog.DiscardHandler)}
+	server, err := probe.Open(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = server.Close() }()
+	for name, header := range map[string]string{
+		"none":               "",
+		"version 1":          "PROXY TCP4 192.0.2.1 192.0.2.2 1000 9100\r\n",
+		"version 2, its own": "\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00",
+	} {
+		conn, err := net.Dial("tcp", server.Address())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = io.WriteString(conn, header+"GET /readyz HTTP/1.0\r\n\r\n")
+		response, readErr := io.ReadAll(conn)
+		if err := errors.Join(err, readErr, conn.Close()); err != nil || !strings.HasSuffix(string(response), "ready") {
+			t.Errorf("%s: got %q, %v", name, response, err)
 		}
 	}
 }

@@ -60,8 +60,9 @@ type settings struct {
 	ClicksDisk int
 	Uncounted  []string
 
-	DrainDelay time.Duration
-	LeaseWait  time.Duration
+	DrainDelay  time.Duration
+	IdleTimeout time.Duration
+	LeaseWait   time.Duration
 
 	Join     string
 	JoinFile string
@@ -279,6 +280,12 @@ func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 		"`time`, such as 10s, to keep accepting connections after SIGTERM while /readyz returns 503, so that load balancers notice",
 	)
 	flags.DurationVar(
+		&s.IdleTimeout,
+		"idle-timeout",
+		s.IdleTimeout,
+		"`time` that a connection stays open between requests; must be longer than that of a load balancer in front of the edge; 0 for 75s",
+	)
+	flags.DurationVar(
 		&s.LeaseWait,
 		"lease-wait",
 		s.LeaseWait,
@@ -332,7 +339,7 @@ func (s *settings) config(logger *slog.Logger) (edge.Config, error) {
 		TakeOver: s.takeOver, ProxyProtocol: s.ProxyProtocol, RatePerAddress: s.RatePerAddress, Rate: s.Rate,
 		ConnectionsPerAddress: s.ConnectionsPerAddress, Connections: s.Connections,
 		IOUring: s.IOUring, GoFilters: s.GoFilters, CountryDB: s.CountryDB, AccessLog: s.AccessLog, AccessSample: s.AccessSample,
-		ClicksOff: !s.Clicks, ClickBytes: int64(s.ClicksDisk) << 20,
+		ClicksOff: !s.Clicks, ClickBytes: int64(s.ClicksDisk) << 20, IdleTimeout: s.IdleTimeout,
 		DrainDelay: s.DrainDelay, LeaseWait: s.LeaseWait, Version: buildinfo.Version(), Logger: logger,
 	}
 	step, err := failpoint.Parse(os.Getenv(failpoint.Env))
