@@ -6,7 +6,11 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"net/url"
+	"strings"
 	"time"
+
+	"golang.org/x/net/idna"
 
 	"suodi/control/cluster"
 	"suodi/control/cluster/backup"
@@ -55,9 +59,11 @@ type Config struct {
 	// BaseURL is how short links of the first domain begin; ignored once a domain exists.
 	// Default http://127.0.0.1:8080.
 	BaseURL string
-	// ConsoleURL is where people open the console, also on their phones; messages to staff
-	// link to it. Default: the API's own address.
+	// ConsoleURL is where people open the console, also on their phones. It has no path. Messages, providers'
+	// callbacks and passkeys follow it. Default: the address in a request, or else the API's own.
 	ConsoleURL string
+	// IdleTimeout is how long a connection to the API stays open between requests; default 2 min.
+	IdleTimeout time.Duration
 	// Proxies are networks of proxies in front of the API, whose X-Forwarded-For is trusted.
 	Proxies []netip.Prefix
 	// CountryDB is a database in MaxMind's format that says where sessions were opened; it is reloaded when it is
@@ -184,6 +190,22 @@ func (c Config) addresses(private bool) func(netip.AddrPort) bool {
 		return func(a netip.AddrPort) bool { return a.Addr().Unmap().IsLoopback() }
 	}
 	return nil
+}
+
+const defaultIdleTimeout = 2 * time.Minute
+
+// consoleOrigin returns ConsoleURL as browsers write origins. It is empty if ConsoleURL is.
+func (c Config) consoleOrigin() string {
+	console, err := url.Parse(c.ConsoleURL)
+	if err != nil || console.Host == "" {
+		return ""
+	}
+	usualPort := map[string]string{"http": ":80", "https": ":443"}[console.Scheme]
+	host := strings.TrimSuffix(strings.ToLower(console.Host), usualPort)
+	if encoded, err := idna.ToASCII(host); err == nil {
+		host = encoded
+	}
+	return console.Scheme + "://" + host
 }
 
 // Check returns the error that Open would return for an invalid configuration, without

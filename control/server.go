@@ -220,7 +220,7 @@ func (s *Server) compose() {
 		Backend: s.node, Cluster: s.node, Now: s.node.Now, WaitingClicks: s.node.WaitingClicks, Node: s.node.ID(), Version: c.Version,
 		Runner: rollout.HostRunner{Go: c.GoFilters},
 		Logger: c.Logger.With("part", "api"), Gatherer: s.registry, Registerer: s.registry,
-		Alive: s.node.Alive,
+		Alive: s.node.Alive, Origin: c.consoleOrigin(),
 		Ready: s.node.ReadIndex, Debug: debugHandler(), NoteEvery: c.NoteEvery, Search: s.searchIndex(), Details: s.details,
 		WebhookAddresses: c.addresses(c.PrivateWebhooks), ServiceAddresses: c.addresses(c.PrivateServices), Proxies: c.Proxies, Country: s.country, Keys: s.node, ConsoleURL: strings.TrimRight(cmp.Or(c.ConsoleURL, s.APIURL()), "/"), Named: dial.ForUsers(c.PrivateDestinations).Transport(), Console: console.New(), Example: &s.examples,
 	})
@@ -228,7 +228,7 @@ func (s *Server) compose() {
 		Handler:           api.SetForwardedProto(s.admin),
 		ConnContext:       api.MarkPassthrough,
 		ReadHeaderTimeout: 10 * time.Second,
-		IdleTimeout:       2 * time.Minute,
+		IdleTimeout:       cmp.Or(c.IdleTimeout, defaultIdleTimeout),
 		MaxHeaderBytes:    64 << 10,
 		ErrorLog:          slog.NewLogLogger(c.Logger.Handler(), slog.LevelWarn),
 	}

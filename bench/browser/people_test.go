@@ -129,6 +129,17 @@ func signOn(t *testing.T, s *system, p *page) {
 	p.sees("company saved|company 已保存")
 
 	her := open(p.ctx, t, s.API, p.look)
+	at.Do(signintest.Next{Keys: 1, Person: map[string]any{"sub": "2", "name": "Mia", "groups": []string{"links"}}})
+	p.press("Test company|测试 company")
+	p.sees("must allow this redirect URL|必须允许这个回调地址")
+	p.holds("provider-test-" + p.name)
+	her.run(navigate(p.value(`document.querySelector('dialog a[target]').href`)))
+	her.sees("This was a test|这只是测试")
+	p.sees("Would become the new user Mia|会成为新用户 Mia")
+	p.holds("provider-result-" + p.name)
+	p.press("Close|关闭")
+
+	her = open(p.ctx, t, s.API, p.look)
 	her.goTo("/links")
 	at.Do(signintest.Next{Keys: 1, Person: map[string]any{"sub": "1", "name": "Mia", "groups": []string{"cooks"}}})
 	her.press("Sign in with Company|用 Company 登录")

@@ -346,6 +346,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/sessions": "get post delete", "/v1/me": "get patch", "/v1/passkeys": "get post", "/v1/passkeys/begin": "post", "/v1/passkeys/{id}": "delete", "/v1/sessions/passkeys": "post", "/v1/sessions/passkeys/begin": "post", "/v1/users": "get", "/v1/users/{id}": "get put patch delete", "/v1/spaces": "get", "/v1/spaces/{name}": "get put delete",
 		"/v1/invitations": "get post", "/v1/invitations/read": "post", "/v1/invitations/accept": "post", "/v1/invitations/{id}": "delete", "/v1/sessions/codes": "post", "/v1/sessions/current": "get", "/v1/sessions/{id}": "delete", "/v1/sessions/{id}/confirm": "post",
 		"/v1/sessions/ways": "get", "/v1/sessions/forgotten": "post", "/v1/mail": "get put", "/v1/mail/test": "post", "/v1/providers": "get", "/v1/providers/{name}": "get put delete",
+		"/v1/providers/{name}/test": "post", "/v1/providers/{name}/test/result": "post",
 		"/v1/applicants": "get", "/v1/applicants/{id}": "delete", "/v1/applicants/{id}/approve": "post",
 		"/v1/guests/domains": "get", "/v1/guests/links": "post", "/v1/guests/qr/decode": "post",
 		"/v1/reports": "get post", "/v1/reports/{domain}/{slug}": "delete",

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -64,6 +65,9 @@ type Config struct {
 	ServiceAddresses func(netip.AddrPort) bool
 	// ConsoleURL is where people open the console, for links in mail to those who are not signed in.
 	ConsoleURL string
+	// Origin is the scheme and host at which the operator says that people open the console, as browsers write them.
+	// Empty: each request's own.
+	Origin string
 	// Proxies are networks of proxies whose X-Forwarded-For names the client; none: the one that connects counts.
 	Proxies []netip.Prefix
 	// Country knows where addresses are; nil: no address is known.
@@ -109,6 +113,7 @@ type service struct {
 
 	proxies []netip.Prefix // Config.Proxies
 	example Example        // Config.Example
+	origin  string         // Config.Origin
 }
 
 // exactNames makes the API framework refuse fields whose names differ in case: encoding/json
@@ -141,6 +146,7 @@ func New(config Config) *API {
 		metrics:    newMetrics(config.Registerer),
 		proxies:    config.Proxies,
 		example:    config.Example,
+		origin:     config.Origin,
 	}
 	s.features = newFeatures(s.Core, config, s.permitted)
 	s.registerAll(s.operations)
@@ -245,9 +251,13 @@ func serveUnknown(w http.ResponseWriter, r *http.Request) {
 	writeProblem(w, r, http.StatusNotFound, "there is nothing at "+r.URL.Path+"; /docs lists all operations")
 }
 
-// Mail sends a message through the operator's server.
+// Mail sends a message through the operator's server. After mail.ErrUnconfirmed, it must not be sent again.
 func (a *API) Mail(ctx context.Context, to, subject, text string) error {
-	return a.service.people.SendMail(ctx, mail.Message{To: to, Subject: subject, Text: text})
+	err := a.service.people.SendMail(ctx, mail.Message{To: to, Subject: subject, Text: text})
+	if errors.Is(err, people.ErrMailUnconfirmed) {
+		return mail.ErrUnconfirmed
+	}
+	return err
 }
 
 // withConsole serves the console's pages, which need no token.

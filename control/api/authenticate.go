@@ -32,7 +32,7 @@ func (s *service) authenticate(next http.Handler, needsNoToken func(*http.Reques
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Cache-Control", "no-store")
 		peer := peerOf(r)
-		caller := endpoint.NewCaller(r, peer, s.clientOf(r, peer))
+		caller := endpoint.NewCaller(r, peer, s.clientOf(r, peer)).AtOrigin(s.origin, r)
 		w.Header().Set("X-Request-Id", caller.RequestID())
 		if isOpen(r.URL.Path) {
 			next.ServeHTTP(w, r)
@@ -41,7 +41,7 @@ func (s *service) authenticate(next http.Handler, needsNoToken func(*http.Reques
 		caller, refused := s.identify(r, caller)
 		lacksToken := refused != nil && refused.status == http.StatusUnauthorized && r.Header.Get("Authorization") == ""
 		if lacksToken && needsNoToken(r) {
-			refused = checkSameSite(r)
+			refused = s.checkSameSite(r)
 		}
 		writer, isBounded := w.(*boundedWriter)
 		if isBounded {

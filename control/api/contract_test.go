@@ -340,6 +340,11 @@ var asked = []struct {
 	{id: "forget-password", method: "POST", path: "/v1/sessions/forgotten", body: `{"user":"nobody"}`, fails: 409},
 	{id: "list-providers", method: "GET", path: "/v1/providers"},
 	{id: "get-provider", method: "GET", path: "/v1/providers/none", fails: 404},
+	{id: "begin-provider-test", method: "POST", path: "/v1/providers/none/test", fails: 404},
+	{
+		id: "finish-provider-test", method: "POST", path: "/v1/providers/none/test/result",
+		body: `{"state":"x"}`, fails: 404,
+	},
 	{id: "list-applicants", method: "GET", path: "/v1/applicants"},
 	{id: "approve-applicant", method: "POST", path: "/v1/applicants/none/approve", fails: 404},
 	{id: "delete-applicant", method: "DELETE", path: "/v1/applicants/none", fails: 404},

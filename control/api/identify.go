@@ -59,8 +59,9 @@ func unreadable(err error) *refusal {
 }
 
 // checkSameSite refuses a request that a page of another site has made a browser send.
-func checkSameSite(r *http.Request) *refusal {
-	if http.NewCrossOriginProtection().Check(r) == nil {
+func (s *service) checkSameSite(r *http.Request) *refusal {
+	isFromConsole := s.origin != "" && r.Header.Get("Origin") == s.origin // A proxy may have changed the host.
+	if isFromConsole || http.NewCrossOriginProtection().Check(r) == nil {
 		return nil
 	}
 	return &refusal{
@@ -77,10 +78,10 @@ type credential struct {
 }
 
 // credentialOf returns what a request has in its Authorization header or, without one, in a cookie.
-func credentialOf(r *http.Request, cookie endpoint.Cookie) (credential, *refusal) {
+func (s *service) credentialOf(r *http.Request, cookie endpoint.Cookie) (credential, *refusal) {
 	header := r.Header.Get("Authorization")
 	if header == "" {
-		return cookieCredential(r, cookie)
+		return s.cookieCredential(r, cookie)
 	}
 	if len(r.Header.Values("Authorization")) > 1 {
 		return credential{}, unauthorized("malformed header",
@@ -94,13 +95,13 @@ func credentialOf(r *http.Request, cookie endpoint.Cookie) (credential, *refusal
 	return credential{text: token}, nil
 }
 
-func cookieCredential(r *http.Request, cookie endpoint.Cookie) (credential, *refusal) {
+func (s *service) cookieCredential(r *http.Request, cookie endpoint.Cookie) (credential, *refusal) {
 	sent, err := r.Cookie(cookie.Name)
 	if err != nil {
 		return credential{}, unauthorized("no token",
 			"the request has no token; send it as \"Authorization: Bearer TOKEN\"")
 	}
-	if refused := checkSameSite(r); refused != nil {
+	if refused := s.checkSameSite(r); refused != nil {
 		return credential{}, refused
 	}
 	if !auth.IsGenerated(sent.Value) {
@@ -112,7 +113,7 @@ func cookieCredential(r *http.Request, cookie endpoint.Cookie) (credential, *ref
 // identify returns the caller with the rights of the request's token, session or staff link. With a refusal, the caller
 // has no rights, and only serves to note who was refused.
 func (s *service) identify(r *http.Request, caller endpoint.Caller) (endpoint.Caller, *refusal) {
-	sent, refused := credentialOf(r, caller.Cookie())
+	sent, refused := s.credentialOf(r, caller.Cookie())
 	switch {
 	case refused != nil:
 		return caller, refused

@@ -10,6 +10,7 @@ import (
 	"net"
 	netmail "net/mail"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -147,6 +148,51 @@ func TestClusterMail(t *testing.T) {
 			t.Fatal("a stranger can fill the queue")
 		}
 	}
+}
+
+// A server that says nothing holds up no other letter.
+func TestClusterSilentMailServer(t *testing.T) {
+	t.Parallel()
+	n := openWith(t, api.Config{ServiceAddresses: anywhere})
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	settings := `{"host":"127.0.0.1","port":%d,"security":"none","from":"links@example.com"}`
+	n.do("PUT", "/v1/mail", fmt.Sprintf(settings, listener.Addr().(*net.TCPAddr).Port)).want(200)
+	var conns []net.Conn
+	for _, user := range []string{"anna@example.com", "li@example.com"} {
+		n.do("PUT", "/v1/users/"+user, `{"roles":[{"role":"viewer"}]}`).want(200)
+	}
+	for _, user := range []string{"anna@example.com", "li@example.com"} {
+		n.as("").do("POST", "/v1/sessions/forgotten", `{"user":"`+user+`"}`).want(202)
+		conn, err := listener.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		conns = append(conns, conn)
+	}
+	// The first letter still waits when the second has come.
+	received := make(chan letter, len(conns))
+	for _, conn := range slices.Backward(conns) {
+		receive(conn, received)
+	}
+	if len(received) != len(conns) {
+		t.Errorf("%d letters came, want %d", len(received), len(conns))
+	}
+}
+
+func TestMailPortAndSecurity(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	put := func(more string) *answer {
+		return n.do("PUT", "/v1/mail", `{"host":"smtp.example.com","from":"links@example.com"`+more+`}`)
+	}
+	put(`,"password":"x"`).want(200).is(587, "port").is("starttls", "security")
+	put(`,"port":465`).want(200).is("tls", "security").is(true, "has_password")
+	put(`,"security":"tls"`).want(200).is(465, "port")
+	put(`,"security":"none"`).problem(422, "password")
 }
 
 // A link that resets a password ends when the password or the address changes, whoever changes it, and only then.

@@ -113,6 +113,7 @@ var notOnce = map[string]string{
 	"create-invitation": "is shown once", "accept-invitation": "is possible once", "delete-invitation": "is idempotent", "read-invitation": "changes nothing",
 	"begin-passkey": "changes nothing", "begin-passkey-session": "changes nothing", "create-passkey": "is possible once", "create-passkey-session": "is possible once", "delete-passkey": "is idempotent",
 	"approve-applicant": "is possible once", "delete-applicant": "is idempotent",
+	"begin-provider-test": "changes nothing", "finish-provider-test": "changes nothing",
 	"test-mail": "needs a server", "forget-password": "is harmless",
 	"update-me": "needs a user", "end-sessions": "is idempotent",
 	"revoke-certificate": "is idempotent", "revoke-identity": "is idempotent",

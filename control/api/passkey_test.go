@@ -24,6 +24,9 @@ type device struct {
 	host   string
 	handle string // of the user, in base64url
 	count  uint32
+
+	backup     byte           // flags in every answer
+	extensions map[string]any // results that the browser adds unasked
 }
 
 var plainID = []byte("0123456789abcdef")
@@ -34,7 +37,7 @@ func b64(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 func (d *device) data(flags byte) []byte {
 	d.count++
 	site := sha256.Sum256([]byte(d.host))
-	return binary.BigEndian.AppendUint32(append(site[:], flags), d.count)
+	return binary.BigEndian.AppendUint32(append(site[:], flags|d.backup), d.count)
 }
 
 func (d *device) client(kind, challenge string) []byte {
@@ -48,6 +51,7 @@ func (d *device) client(kind, challenge string) []byte {
 func (d *device) answer(state any, response map[string]string) string {
 	text, err := json.Marshal(map[string]any{"state": state, "credential": map[string]any{
 		"id": b64(plainID), "rawId": b64(plainID), "type": "public-key", "response": response,
+		"clientExtensionResults": d.extensions,
 	}})
 	if err != nil {
 		d.t.Fatal(err)
@@ -84,6 +88,27 @@ func (d *device) use(begun *answer) string {
 	return d.answer(begun.get("state"), map[string]string{
 		"clientDataJSON": b64(client), "authenticatorData": b64(data), "signature": b64(signature), "userHandle": d.handle,
 	})
+}
+
+// Browsers add results of extensions that nobody asked for, and devices begin and cease to synchronize their passkeys.
+func TestPasskeyHabits(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	phone := &device{t: t, key: key, host: "console.example"}
+	phone.extensions = map[string]any{"credProps": map[string]bool{"rk": true}}
+	site := []string{"Host", phone.host, "X-Forwarded-Proto", "https"}
+	anna := n.invite("Anna", `"role":"editor"`)
+	anna.do("POST", "/v1/passkeys", phone.make(anna.do("POST", "/v1/passkeys/begin", "", site...)), site...).want(201)
+	phone.extensions = map[string]any{"appid": false}
+	const synchronized = 0x18
+	for _, phone.backup = range []byte{0, synchronized, 0} {
+		begun := n.as("").do("POST", "/v1/sessions/passkeys/begin", "", site...).want(200)
+		n.as("").do("POST", "/v1/sessions/passkeys", phone.use(begun), site...).want(201)
+	}
 }
 
 func TestPasskeys(t *testing.T) {

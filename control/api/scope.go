@@ -280,6 +280,9 @@ var scopeOf = map[string]need{
 	"put-provider":    administer,
 	"delete-provider": administer,
 
+	"begin-provider-test":  administer,
+	"finish-provider-test": administer,
+
 	"list-applicants":   administer,
 	"approve-applicant": administer,
 	"delete-applicant":  administer,

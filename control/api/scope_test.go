@@ -285,6 +285,9 @@ var rights = map[string]right{
 	"delete-applicant":  {"admin", "no"},
 	"list-sign-in-ways": {"", "self"},
 
+	"begin-provider-test":  {"admin", "no"},
+	"finish-provider-test": {"admin", "no"},
+
 	"list-passkeys":          {"", "self"},
 	"begin-passkey":          {"", "self"},
 	"create-passkey":         {"", "self"},

@@ -145,6 +145,18 @@ func (c *Client) BeginPasskeySession(ctx context.Context) (*BeginPasskeyResult, 
 	return fetch[BeginPasskeyResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/sessions/passkeys/begin", Safe: true})
 }
 
+// BeginProviderTestRequest holds the parameters of BeginProviderTest.
+type BeginProviderTestRequest struct {
+	// Name of the provider: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+}
+
+// BeginProviderTest is POST /v1/providers/{name}/test: start a sign-in that opens no
+// session and changes nothing.
+func (c *Client) BeginProviderTest(ctx context.Context, r BeginProviderTestRequest) (*ProviderTest, *Response, error) {
+	return fetch[ProviderTest](ctx, c, Call{Method: http.MethodPost, Path: "/v1/providers/" + url.PathEscape(r.Name) + "/test", NoKey: true})
+}
+
 // CancelEditRequest holds the parameters of CancelEdit.
 type CancelEditRequest struct {
 	// The edit's id.
@@ -1215,6 +1227,19 @@ func (c *Client) ExportLinks(ctx context.Context, r ExportLinksRequest) (body io
 // automatically 24 hours after the last node is upgraded.
 func (c *Client) FinalizeCluster(ctx context.Context) (*ClusterStatus, *Response, error) {
 	return fetch[ClusterStatus](ctx, c, Call{Method: http.MethodPost, Path: "/v1/cluster/finalize", NoKey: true, Repeatable: true})
+}
+
+// FinishProviderTestRequest holds the parameters of FinishProviderTest.
+type FinishProviderTestRequest struct {
+	// Name of the provider: lower-case letters, digits, - and _, starting with a letter.
+	Name string
+	Body ProviderResultInput
+}
+
+// FinishProviderTest is POST /v1/providers/{name}/test/result: show what a provider has
+// sent in a test, and which roles would follow. The result is returned only once.
+func (c *Client) FinishProviderTest(ctx context.Context, r FinishProviderTestRequest) (*ProviderResult, *Response, error) {
+	return fetch[ProviderResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/providers/" + url.PathEscape(r.Name) + "/test/result", Body: r.Body, NoKey: true})
 }
 
 // ForgetCustomersRequest holds the parameters of ForgetCustomers.

@@ -2871,6 +2871,8 @@ type ListPlatformsResult struct {
 }
 
 type ListProvidersResult struct {
+	// What the redirect URLs of all providers begin with.
+	ConsoleURL string `json:"console_url"`
 	// Sorted by name.
 	Providers []Provider `json:"providers"`
 }
@@ -3084,7 +3086,8 @@ type Mail struct {
 	Port int `json:"port,omitempty"`
 	// Revision of the last change, in the form epoch.index.
 	Revision string `json:"revision"`
-	// How the connection is encrypted; default: starttls. One of starttls, tls, none.
+	// How the connection is encrypted; default: tls with port 465, otherwise starttls. One
+	// of starttls, tls, none.
 	Security string `json:"security,omitempty"`
 	// User name for the server; empty: the server requires no password.
 	User string `json:"user,omitempty"`
@@ -3964,7 +3967,8 @@ type Provider struct {
 	// Roles by group, updated at each sign-in. If left out, only existing users can sign
 	// in, and they keep their roles.
 	Roles []GroupRole `json:"roles,omitempty"`
-	// Scopes to request besides openid; default: profile and email.
+	// Scopes to request besides openid; default: profile, email, and the scope that is
+	// called like the groups' claim if the provider offers one.
 	Scopes []string `json:"scopes,omitempty"`
 	// Name on the button; default: the provider's name.
 	Title string `json:"title,omitempty"`
@@ -3975,6 +3979,48 @@ type Provider struct {
 	UpdatedBy string `json:"updated_by"`
 	// Name of the user or token, even after removal; absent: the name has been erased.
 	UpdatedByName string `json:"updated_by_name,omitempty"`
+}
+
+type ProviderResult struct {
+	// What is missing or has failed, and which switch to turn.
+	Advice []string `json:"advice,omitempty"`
+	// Groups that were found in the claims.
+	Groups []string `json:"groups,omitempty"`
+	// Claims in the ID token.
+	IDToken map[string]json.RawMessage `json:"id_token,omitempty"`
+	// Whether the person would be signed in.
+	LetIn bool `json:"let_in"`
+	// The user does not exist yet.
+	NewUser bool `json:"new_user,omitempty"`
+	// What the person would be told instead.
+	Problem string `json:"problem,omitempty"`
+	// Roles that the user would have.
+	Roles []RoleFields `json:"roles,omitempty"`
+	// Scopes that were asked for.
+	Scopes []string `json:"scopes,omitempty"`
+	// Name of the user that the person is, or would become.
+	User string `json:"user,omitempty"`
+	// Claims from the userinfo endpoint.
+	Userinfo map[string]json.RawMessage `json:"userinfo,omitempty"`
+	// No browser has come back to this node yet; ask again.
+	Waiting bool `json:"waiting,omitempty"`
+}
+
+type ProviderResultInput struct {
+	// Value of "state" from the response that began the test.
+	State string `json:"state"`
+	// Address of the page on which the browser has ended. It is only needed if the browser
+	// came back to another node.
+	URL *string `json:"url,omitempty"`
+}
+
+type ProviderTest struct {
+	// Address that the provider has to allow for sending people back.
+	RedirectURL string `json:"redirect_url"`
+	// Ask for the result with it, within 15 minutes.
+	State string `json:"state"`
+	// The provider's page. Open it in any browser, and sign in.
+	URL string `json:"url"`
 }
 
 type PurgeTrashResult struct {
@@ -4031,7 +4077,8 @@ type PutMailInput struct {
 	Password *string `json:"password,omitempty"`
 	// Default: 587 with starttls, 465 with tls, 25 without encryption.
 	Port *int `json:"port,omitempty"`
-	// How the connection is encrypted; default: starttls. One of starttls, tls, none.
+	// How the connection is encrypted; default: tls with port 465, otherwise starttls. One
+	// of starttls, tls, none.
 	Security *string `json:"security,omitempty"`
 	// User name for the server; empty: the server requires no password.
 	User *string `json:"user,omitempty"`
@@ -4066,7 +4113,8 @@ type PutProviderInput struct {
 	// Roles by group, updated at each sign-in. If left out, only existing users can sign
 	// in, and they keep their roles.
 	Roles []GroupRole `json:"roles,omitempty"`
-	// Scopes to request besides openid; default: profile and email.
+	// Scopes to request besides openid; default: profile, email, and the scope that is
+	// called like the groups' claim if the provider offers one.
 	Scopes []string `json:"scopes,omitempty"`
 	// Name on the button; default: the provider's name.
 	Title *string `json:"title,omitempty"`

@@ -5,6 +5,3 @@ func (p *Passwords) Hold() (release func()) {
 	p.running <- struct{}{}
 	return func() { <-p.running }
 }
-
-// PersonOf reads what a provider says of somebody.
-var PersonOf = personOf

@@ -1,17 +1,13 @@
 package signin
 
 import (
-	"cmp"
 	"context"
 	"crypto/hmac"
-	"crypto/rand"
-	"crypto/sha256"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -21,8 +17,6 @@ import (
 )
 
 const (
-	// AttemptLife is how long somebody may take to sign in at a provider.
-	AttemptLife = 15 * time.Minute
 	// clockDifference is by how much a provider's clock may differ from ours.
 	clockDifference = 150 * time.Second
 	// discoveryLife is for how long it is remembered what a provider says of itself.
@@ -36,63 +30,18 @@ const (
 )
 
 var (
-	// ErrAttempt says that somebody did not begin to sign in with this browser, or long ago.
-	ErrAttempt = errors.New("signing in took too long, or was started in another browser; try again")
 	// ErrDeclined says that somebody did not sign in at the provider.
 	ErrDeclined = errors.New("the provider did not let you in")
+
+	errUserInfoRefused = errors.New("the provider refuses its own access token at its userinfo endpoint")
 )
-
-// Attempt is one try to sign in at a provider. The browser keeps its text in a cookie and the provider returns
-// it, so that any node can end it, and only for the browser that began it.
-type Attempt struct {
-	secret []byte
-	Text   string
-}
-
-func (a Attempt) sum(purpose string) string {
-	h := hmac.New(sha256.New, a.secret)
-	h.Write([]byte("provider " + purpose + " " + a.Text))
-	return base64.RawURLEncoding.EncodeToString(h.Sum(nil))
-}
-
-// Begin returns a new attempt to sign in at the provider with a name.
-func Begin(secret []byte, provider string, now time.Time) Attempt {
-	a := Attempt{secret, rand.Text() + "." + strconv.FormatInt(now.Add(AttemptLife).Unix(), 10)}
-	a.Text += "." + a.sum("state "+provider)
-	return a
-}
-
-// Resume returns the attempt that a browser has in its cookie and the provider returned.
-func Resume(secret []byte, provider, cookie, returned string, now time.Time) (Attempt, error) {
-	i := strings.LastIndexByte(cookie, '.')
-	if i < 0 || !hmac.Equal([]byte(cookie), []byte(returned)) {
-		return Attempt{}, ErrAttempt
-	}
-	a := Attempt{secret, cookie[:i]}
-	_, end, _ := strings.Cut(a.Text, ".")
-	seconds, err := strconv.ParseInt(end, 10, 64)
-	if err != nil || !hmac.Equal([]byte(a.sum("state "+provider)), []byte(cookie[i+1:])) || now.Unix() >= seconds {
-		return Attempt{}, ErrAttempt
-	}
-	a.Text = cookie
-	return a, nil
-}
 
 // OpenID is what a provider of OpenID Connect knows this service as.
 type OpenID struct {
 	Issuer, Client, Secret string
-	Scopes                 []string
-	Redirect               string // URL that it sends people back to
-}
-
-// Person is what a provider says of somebody.
-type Person struct {
-	Subject       string // never changes, and is nobody else's there
-	Name, Address string
-	Verified      *bool // whether the address is theirs; nil: it does not say
-	Managed       bool  // a company manages the account, as Google says with hd
-	Groups        []string
-	GroupsLeftOut bool // they have groups, but too many for the provider to list
+	Scopes                 []string // asked for besides openid; none: see Providers.Page
+	Groups                 string   // claim with a person's groups; dots lead into objects
+	Redirect               string   // URL that it sends people back to
 }
 
 // Providers speaks to providers of OpenID Connect. It is safe for concurrent use.
@@ -157,21 +106,55 @@ func (p *Providers) find(ctx context.Context, issuer string) (*oidc.Provider, er
 }
 
 func (o *OpenID) config(at *oidc.Provider) *oauth2.Config {
-	return &oauth2.Config{ClientID: o.Client, ClientSecret: o.Secret, Endpoint: at.Endpoint(), RedirectURL: o.Redirect, Scopes: append([]string{oidc.ScopeOpenID}, o.Scopes...)}
+	return &oauth2.Config{ClientID: o.Client, ClientSecret: o.Secret, Endpoint: at.Endpoint(), RedirectURL: o.Redirect}
 }
 
-// Page returns the address of the provider's page for an attempt to sign in.
+// scopes returns the scopes to ask a provider for.
+func (o *OpenID) scopes(at *oidc.Provider, attempt Attempt) []string {
+	wanted := o.Scopes
+	if len(wanted) == 0 {
+		wanted = []string{"profile", "email"}
+		if !attempt.IsSecond() && offersScope(at, o.Groups) {
+			wanted = append(wanted, o.Groups)
+		}
+	}
+	scopes := []string{oidc.ScopeOpenID}
+	for _, scope := range wanted {
+		if !slices.Contains(scopes, scope) {
+			scopes = append(scopes, scope)
+		}
+	}
+	return scopes
+}
+
+func offersScope(at *oidc.Provider, scope string) bool {
+	var offered struct {
+		Scopes []string `json:"scopes_supported"`
+	}
+	return scope != "" && at.Claims(&offered) == nil && slices.Contains(offered.Scopes, scope)
+}
+
+// ShouldTryAgain reports whether an error from a provider's page may be about the scope that Page added by itself.
+// Keycloak lists the scopes of all its clients, and refuses those that are not assigned to this one.
+func (o *OpenID) ShouldTryAgain(attempt Attempt, errorCode string) bool {
+	return errorCode == "invalid_scope" && len(o.Scopes) == 0 && o.Groups != "" && !attempt.IsSecond()
+}
+
+// Page returns the address of the provider's page for an attempt to sign in. Unless scopes are set, it asks for profile
+// and email, and for the scope that is called like the groups' claim if the provider offers one: Okta and Dex send no
+// groups without it, while Google and Entra refuse scopes that they do not know.
 func (p *Providers) Page(ctx context.Context, o *OpenID, a Attempt) (string, error) {
 	at, err := p.find(oidc.ClientContext(ctx, p.client), o.Issuer)
 	if err != nil {
 		return "", err
 	}
-	return o.config(at).AuthCodeURL(a.Text, oidc.Nonce(a.sum("nonce")), oauth2.S256ChallengeOption(a.sum("verifier"))), nil
+	config := o.config(at)
+	config.Scopes = o.scopes(at, a)
+	return config.AuthCodeURL(a.Text, oidc.Nonce(a.sum("nonce")), oauth2.S256ChallengeOption(a.sum("verifier"))), nil
 }
 
-// Person returns who has signed in, given the code that the provider sent them back with. Groups is the claim
-// with their groups; dots lead into objects.
-func (p *Providers) Person(ctx context.Context, o *OpenID, a Attempt, code, groups string) (*Person, error) {
+// Redeem returns what a provider says of the person whom it has sent back with a code.
+func (p *Providers) Redeem(ctx context.Context, o *OpenID, a Attempt, code string) (*Claims, error) {
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.client), providerTimeout)
 	defer cancel()
 	at, err := p.find(ctx, o.Issuer)
@@ -183,76 +166,54 @@ func (p *Providers) Person(ctx context.Context, o *OpenID, a Attempt, code, grou
 		return nil, err
 	}
 	text, _ := token.Extra("id_token").(string)
-	id, err := at.VerifierContext(ctx, &oidc.Config{ClientID: o.Client, Now: func() time.Time { return time.Now().Add(-clockDifference) }}).Verify(ctx, text)
+	lenient := func() time.Time { return time.Now().Add(-clockDifference) }
+	id, err := at.VerifierContext(ctx, &oidc.Config{ClientID: o.Client, Now: lenient}).Verify(ctx, text)
 	if err != nil {
 		return nil, err
 	}
 	if !hmac.Equal([]byte(id.Nonce), []byte(a.sum("nonce"))) {
 		return nil, ErrAttempt
 	}
-	all := map[string]any{}
-	if at.UserInfoEndpoint() != "" { // many providers say most only there
-		more, err := at.UserInfo(ctx, oauth2.StaticTokenSource(token))
-		if err == nil && more.Subject != id.Subject {
-			err = errors.New("the provider returned the details of a different person")
-		}
-		if err == nil {
-			err = more.Claims(&all)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	if err := id.Claims(&all); err != nil {
+	claims := &Claims{Subject: id.Subject, Scopes: o.scopes(at, a)}
+	if err := id.Claims(&claims.IDToken); err != nil {
 		return nil, err
 	}
-	return personOf(id.Subject, all, groups), nil
+	claims.UserInfo, err = p.userInfo(ctx, at, token, id.Subject)
+	// AD FS always refuses. Any other failure may pass, and must not cost somebody the groups that are listed there.
+	claims.UserInfoRefused = errors.Is(err, errUserInfoRefused)
+	if err != nil && !claims.UserInfoRefused {
+		return nil, err
+	}
+	return claims, nil
 }
 
-// addressVerified returns whether the provider has verified the address; nil: it does not say. Entra says so in
-// xms_edov. If the two claims disagree, the address is not verified.
-func addressVerified(claims map[string]any) (verified *bool) {
-	for _, name := range []string{"email_verified", "xms_edov"} {
-		said, found := claims[name]
-		if !found {
-			continue
-		}
-		yes, _ := strconv.ParseBool(fmt.Sprint(said)) // Some providers send it as a text.
-		if !yes {
-			return new(false)
-		}
-		verified = new(true)
+// userInfo returns the claims at a provider's userinfo endpoint, if it has one. Many providers say most only there.
+func (p *Providers) userInfo(
+	ctx context.Context, at *oidc.Provider, token *oauth2.Token, subject string,
+) (claims map[string]any, err error) {
+	if at.UserInfoEndpoint() == "" {
+		return nil, nil
 	}
-	return verified
+	client := *p.client
+	client.Transport = refusalDetector{client.Transport}
+	info, err := at.UserInfo(oidc.ClientContext(ctx, &client), oauth2.StaticTokenSource(token))
+	if err != nil {
+		return nil, fmt.Errorf("userinfo: %w", err)
+	}
+	if info.Subject != subject {
+		return nil, errors.New("the provider returned the details of a different person")
+	}
+	err = info.Claims(&claims)
+	return claims, err
 }
 
-func personOf(subject string, claims map[string]any, groups string) *Person {
-	text := func(name string) string {
-		s, _ := claims[name].(string)
-		return s
+// refusalDetector turns a refusal into errUserInfoRefused, since the library has the status only in an error's text.
+type refusalDetector struct{ http.RoundTripper }
+
+func (d refusalDetector) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := d.RoundTripper.RoundTrip(r)
+	if err != nil || answer.StatusCode != http.StatusUnauthorized && answer.StatusCode != http.StatusForbidden {
+		return answer, err
 	}
-	who := &Person{Subject: subject, Name: cmp.Or(text("name"), text("preferred_username")), Address: text("email")}
-	who.Verified, who.Managed = addressVerified(claims), text("hd") != ""
-	elsewhere, _ := claims["_claim_names"].(map[string]any) // OpenID Connect Core 1.0, section 5.6.2
-	who.GroupsLeftOut = elsewhere[groups] != nil && claims[groups] == nil
-	// A claim may have dots in its name, too, as URLs do.
-	value, found := claims[groups]
-	for at := any(claims); !found && groups != ""; {
-		var name string
-		name, groups, _ = strings.Cut(groups, ".")
-		object, _ := at.(map[string]any)
-		at = object[name]
-		value = at
-	}
-	switch value := value.(type) {
-	case string:
-		who.Groups = []string{value}
-	case []any:
-		for _, one := range value {
-			if group, ok := one.(string); ok {
-				who.Groups = append(who.Groups, group)
-			}
-		}
-	}
-	return who
+	return nil, errors.Join(errUserInfoRefused, answer.Body.Close())
 }

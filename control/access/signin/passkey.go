@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"maps"
 	"net/netip"
 	"net/url"
@@ -31,6 +32,7 @@ var (
 type Passkeys struct {
 	Secret []byte
 	Now    func() time.Time
+	Logger *slog.Logger // nil discards
 }
 
 // Passkey is a passkey as it is stored.
@@ -103,7 +105,19 @@ func party(origin string) (*webauthn.WebAuthn, error) {
 	if _, err := netip.ParseAddr(host); err == nil || at.Scheme != "https" && host != "localhost" && !strings.HasSuffix(host, ".localhost") {
 		return nil, ErrNoPasskeys
 	}
-	return webauthn.New(&webauthn.Config{RPID: host, RPDisplayName: "Suodi", RPOrigins: []string{origin}})
+	return webauthn.New(&webauthn.Config{
+		RPID: host, RPDisplayName: "Suodi", RPOrigins: []string{origin},
+		// Safari adds appid for every security key, and password managers add credProps. No extension decides anything.
+		ExtensionsUnsolicitedOutputPolicy: protocol.UnsolicitedOutputPolicyIgnore,
+	})
+}
+
+// refuse logs why a device's answer is not valid, which its sender is not told.
+func (p Passkeys) refuse(why error) error {
+	if p.Logger != nil {
+		p.Logger.Info("passkey refused", "error", why)
+	}
+	return ErrPasskey
 }
 
 func (p Passkeys) sum(text string) string {
@@ -160,11 +174,11 @@ func (p Passkeys) Register(who *Account, state string, answer []byte) (*Passkey,
 	}
 	parsed, err := protocol.ParseCredentialCreationResponseBytes(answer)
 	if err != nil {
-		return nil, ErrPasskey
+		return nil, p.refuse(err)
 	}
 	made, err := site.CreateCredential(who, c.Session, parsed)
 	if err != nil {
-		return nil, ErrPasskey
+		return nil, p.refuse(err)
 	}
 	return &Passkey{Credential: *made}, nil
 }
@@ -192,7 +206,7 @@ func (p Passkeys) SignIn(state string, answer []byte, find func(id string) (*Acc
 	}
 	parsed, err := protocol.ParseCredentialRequestResponseBytes(answer)
 	if err != nil {
-		return nil, ErrPasskey
+		return nil, p.refuse(err)
 	}
 	who, err := find(string(parsed.Response.UserHandle))
 	if err != nil {
@@ -201,9 +215,17 @@ func (p Passkeys) SignIn(state string, answer []byte, find func(id string) (*Acc
 	if who == nil {
 		return nil, ErrPasskey
 	}
+	// A passkey that its device begins to synchronize changes this flag, and the library would refuse it. The flag is
+	// signed with the rest of the answer, and nothing here depends on it.
+	for i := range who.Passkeys {
+		who.Passkeys[i].Flags.BackupEligible = parsed.Response.AuthenticatorData.Flags.HasBackupEligible()
+	}
 	_, used, err := site.ValidatePasskeyLogin(func(_, _ []byte) (webauthn.User, error) { return who, nil }, c.Session, parsed)
-	if err != nil || used.Authenticator.CloneWarning {
-		return nil, ErrPasskey
+	if err != nil {
+		return nil, p.refuse(err)
+	}
+	if used.Authenticator.CloneWarning {
+		return nil, p.refuse(errors.New("the passkey's counter has gone back, so it may have been copied"))
 	}
 	return &Use{used.ID, *used, c}, nil
 }

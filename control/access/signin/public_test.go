@@ -52,7 +52,7 @@ func TestEntraClaims(t *testing.T) {
 		if err := json.Unmarshal([]byte(test.claims), &claims); err != nil {
 			t.Fatal(err)
 		}
-		who := signin.PersonOf("1", claims, "groups")
+		who := (&signin.Claims{Subject: "1", IDToken: claims}).Person("groups")
 		if who.OwnsAddress(test.trusted) != test.owns || who.GroupsLeftOut != test.groupsLeft {
 			t.Errorf("%s, trusted %t: %+v", test.claims, test.trusted, who)
 		}

@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"net/http"
@@ -27,6 +28,7 @@ type Caller struct {
 	agent     string
 	cookie    Cookie
 	origin    string
+	page      string // origin of the page that sent the request, if it is not origin
 	chinese   bool
 	browser   bool
 	dryRun    bool
@@ -64,6 +66,19 @@ func NewCaller(r *http.Request, peer, address netip.Addr) Caller {
 	if !requestID.MatchString(c.request) {
 		c.request = rand.Text()
 	}
+	return c
+}
+
+// AtOrigin returns the sender of a request to a console whose origin the operator has set; empty: they have not.
+// The request's own host does not count then, since a proxy may have changed it.
+func (c Caller) AtOrigin(origin string, r *http.Request) Caller {
+	if origin == "" {
+		return c
+	}
+	if r.Header.Get("Origin") == c.origin {
+		c.page = c.origin
+	}
+	c.origin = origin
 	return c
 }
 
@@ -177,8 +192,12 @@ func (c Caller) Cookie() Cookie { return c.cookie }
 // ReadsChinese reports whether the client prefers Chinese to English.
 func (c Caller) ReadsChinese() bool { return c.chinese }
 
-// Origin returns the scheme and host that the client uses for this server.
+// Origin returns the console's scheme and host: those that the operator has set, or else those that the client uses.
 func (c Caller) Origin() string { return c.origin }
+
+// PageOrigin is Origin, unless a browser shows that it has opened the console under another name. Passkeys belong to
+// the name in the address bar.
+func (c Caller) PageOrigin() string { return cmp.Or(c.page, c.origin) }
 
 // InBrowser reports whether a page in a browser sent the request.
 func (c Caller) InBrowser() bool { return c.browser }

@@ -51,7 +51,8 @@ func serveSettings() []*setting {
 		{key: "raft", standard: "127.0.0.1:7072", check: address, help: "`address` for traffic between control nodes"},
 		{key: "heartbeat", standard: "400ms", check: duration, help: "`time` without a message from the leader after which another node takes over; use a longer time for nodes that are far apart or short of CPU time, and the same time on every node"},
 		{key: "base-url", standard: "http://127.0.0.1:8080", check: webAddress, help: "`URL` that short links of the first domain begin with; ignored once a domain exists"},
-		{key: "console-url", standard: "", check: webAddress, help: "`URL` at which people open the console, including on their phones; used in messages to staff (default: the admin API's address)"},
+		{key: "console-url", standard: "", check: consoleAddress, help: "`URL` at which people open the console, including on their phones, without a path; used in messages, for single sign-on and for passkeys (default: the admin API's address)"},
+		{key: "idle-timeout", standard: "2m", check: positiveDuration, help: "`time` that a connection to the admin API stays open between requests; must be longer than that of a load balancer in front of it"},
 		{key: "go-filters", standard: "no", check: yesOrNo, help: "`yes` allows filters of class go (standard Go); each call may block an edge until it returns, and edges need --go-filters too"},
 		{key: "blocklists", standard: "", help: "`folder` with block lists in files named NAME.txt, which are reloaded when they change; see suodi blocklist put --help for their format. Setting it on one node of the cluster is enough"},
 		{key: "backup", standard: "", help: "`location` of encrypted backups: a folder, or https://HOST/BUCKET/PREFIX of an object store, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or credentials that rotate as the manual describes. Set it on every node: one of them makes the backups; empty: none"},
@@ -175,6 +176,22 @@ func address(value string) error {
 func webAddress(value string) error {
 	if u, err := url.Parse(value); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return errors.New("must be a URL such as https://go.example.com")
+	}
+	return nil
+}
+
+// consoleAddress refuses a path, because the console's pages load their scripts and the API from the root.
+func consoleAddress(value string) error {
+	u, err := url.Parse(value)
+	if err == nil && u.Host != "" && (strings.Trim(u.Path, "/") != "" || strings.ContainsAny(value, "?#@")) {
+		return errors.New("must be only a scheme and a host, such as https://links.example.com: the console cannot be served below a path, so give it a host name or a port of its own")
+	}
+	return webAddress(value)
+}
+
+func positiveDuration(value string) error {
+	if length, err := time.ParseDuration(value); err != nil || length <= 0 {
+		return errors.New("must be a duration such as 75s or 11m")
 	}
 	return nil
 }

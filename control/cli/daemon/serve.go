@@ -81,6 +81,7 @@ func nodeConfig(c *command.Line, settings []*setting) (config control.Config, er
 		return config, err
 	}
 	config.Heartbeat, _ = time.ParseDuration(value("heartbeat")) // checked above
+	config.IdleTimeout, _ = time.ParseDuration(value("idle-timeout"))
 	join, err := configfile.Join{Flag: value("join"), File: value("join-file"), Env: c.Getenv(configfile.JoinEnv), Data: value("data")}.Read()
 	if err != nil {
 		return config, err

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	netmail "net/mail"
 	"strings"
+	"sync"
 	"time"
 
 	"suodi/control/access/signin"
@@ -21,17 +22,29 @@ import (
 	"suodi/raftstore"
 )
 
-// maxLetters is how many messages may wait to be sent.
-const maxLetters = 100
+const (
+	// maxLetters is how many messages may wait to be sent.
+	maxLetters = 100
+	// maxMailConnections is how many of them are sent at once.
+	maxMailConnections = 10
+)
 
-// defaultMailPorts are the usual ports, by how the connection is encrypted.
-var defaultMailPorts = map[string]uint32{mail.StartTLS: 587, mail.TLS: 465, mail.None: 25}
+// ErrMailUnconfirmed is the problem for mail.ErrUnconfirmed.
+var ErrMailUnconfirmed = endpoint.Problem(http.StatusBadGateway,
+	"the mail server has received the whole message, but has not confirmed it; it has probably arrived")
+
+// resetRequest says that somebody has asked for a password-reset link.
+type resetRequest struct {
+	caller endpoint.Caller
+	user   string // a name or an address, as it was entered
+	at     time.Time
+}
 
 // MailFields say how mail is sent.
 type MailFields struct {
 	Host     string `json:"host" maxLength:"253" doc:"Name of the SMTP server; empty: no mail is sent."`
 	Port     uint32 `json:"port,omitempty" maximum:"65535" doc:"Default: 587 with starttls, 465 with tls, 25 without encryption."`
-	Security string `json:"security,omitempty" enum:"starttls,tls,none" doc:"How the connection is encrypted; default: starttls."`
+	Security string `json:"security,omitempty" enum:"starttls,tls,none" doc:"How the connection is encrypted; default: tls with port 465, otherwise starttls."`
 	User     string `json:"user,omitempty" maxLength:"320" doc:"User name for the server; empty: the server requires no password."`
 	From     string `json:"from,omitempty" maxLength:"320" doc:"Sender, such as Suodi <links@example.com>."`
 }
@@ -117,8 +130,8 @@ func (f MailFields) settings() (*statepb.Mail, error) {
 			return nil, endpoint.InvalidField("from", f.From, "is not an address like Suodi <links@example.com>")
 		}
 	}
-	security := cmp.Or(f.Security, mail.StartTLS)
-	port := cmp.Or(f.Port, defaultMailPorts[security])
+	security := cmp.Or(f.Security, mail.UsualSecurity(int(f.Port)))
+	port := cmp.Or(f.Port, uint32(mail.UsualPort(security)))
 	return &statepb.Mail{
 		Name: state.MailName, Host: f.Host, Port: port, Security: security, User: f.User, From: f.From,
 	}, nil
@@ -152,10 +165,11 @@ func (s *Service) putMail(ctx context.Context, in *putMailInput) (*endpoint.Outp
 	return endpoint.Answer(result, body), err
 }
 
-// checkKeptPassword refuses to send a stored password to another server, or over another kind of connection.
+// checkKeptPassword refuses to send a stored password to another server, or without the encryption that it had.
 func (s *Service) checkKeptPassword(ctx context.Context, settings *statepb.Mail) error {
 	old, err := endpoint.Latest(ctx, s.Core, showMail)
-	isSameServer := settings.GetHost() == old.Host && settings.GetSecurity() == old.Security
+	losesEncryption := settings.GetSecurity() == mail.None && old.Security != mail.None
+	isSameServer := settings.GetHost() == old.Host && !losesEncryption
 	if err != nil || !old.HasPassword || settings.GetHost() == "" || isSameServer {
 		return err
 	}
@@ -191,15 +205,32 @@ func (s *Service) SendMail(ctx context.Context, message mail.Message) error {
 		Dial:     s.services.DialContext,
 	}
 	err = server.Send(ctx, message)
+	if err == nil {
+		return nil
+	}
+	s.Log(ctx).Warn("mail was not sent", "error", err)
+	return mailProblem(server, err)
+}
+
+// mailProblem says what an owner can do about an error of sending.
+func mailProblem(server *mail.Server, err error) error {
+	isMismatched := (server.Security == mail.TLS) != (mail.UsualSecurity(server.Port) == mail.TLS)
 	switch {
 	case errors.Is(err, dial.ErrForbidden):
 		return endpoint.Problem(http.StatusBadGateway,
 			"the mail server is not on the public internet; start the nodes with --private-services yes to allow it")
-	case err != nil:
-		s.Log(ctx).Warn("mail was not sent", "error", err)
-		return endpoint.Problem(http.StatusBadGateway, fmt.Sprintf("the mail server did not accept the message: %v", err))
+	case errors.Is(err, mail.ErrUnconfirmed):
+		return ErrMailUnconfirmed
+	case errors.Is(err, mail.ErrPlainPassword):
+		return endpoint.Problem(http.StatusBadGateway,
+			"the password is not sent to the mail server without encryption; choose STARTTLS or TLS, or remove the user name")
+	case errors.Is(err, mail.ErrSilent) && isMismatched:
+		return endpoint.Problem(http.StatusBadGateway,
+			"the mail server does not respond; port 465 usually needs TLS, and other ports STARTTLS")
+	case errors.Is(err, mail.ErrSilent):
+		return endpoint.Problem(http.StatusBadGateway, "the mail server does not respond; check its name and port")
 	}
-	return nil
+	return endpoint.Problem(http.StatusBadGateway, fmt.Sprintf("the mail server did not accept the message: %v", err))
 }
 
 func (s *Service) forgotPassword(ctx context.Context, in *forgottenInput) (*struct{}, error) {
@@ -214,51 +245,64 @@ func (s *Service) forgotPassword(ctx context.Context, in *forgottenInput) (*stru
 	if err := s.LimitGuest(caller); err != nil {
 		return nil, err
 	}
-	asked := s.Now()
-	send := func(ctx context.Context) error {
-		return s.mailResetLink(endpoint.WithCaller(ctx, caller), in.Body.User, asked)
-	}
 	// Whether there is such a user must not be told by the answer, nor by how long it takes.
 	select {
-	case s.letters <- send:
+	case s.letters <- resetRequest{caller: caller, user: in.Body.User, at: s.Now()}:
 		return nil, nil
 	default:
 		return nil, signin.ErrBusy
 	}
 }
 
-// mailResetLink sends the user with a name or an address a link to choose a new password, if they are to get one.
-func (s *Service) mailResetLink(ctx context.Context, name string, asked time.Time) error {
+// writeResetLetter stores a link to choose a new password, and returns the message with it. That is nil if nobody is
+// to get one.
+func (s *Service) writeResetLetter(ctx context.Context, request resetRequest) (*mail.Message, error) {
+	ctx = endpoint.WithCaller(ctx, request.caller)
 	now := s.Now()
 	user, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*state.User, error) {
-		return account.ResetRecipient(r, name, asked, now)
+		return account.ResetRecipient(r, request.user, request.at, now)
 	})
 	if err != nil || user == nil {
-		return err
+		return nil, err
 	}
 	invitation, code := account.NewResetLink(user, now)
-	caller := endpoint.CallerOf(ctx).Named(user.GetId())
+	caller := request.caller.Named(user.GetId())
 	if err := s.proposeOwn(endpoint.WithCaller(ctx, caller), putInvitationOperation(invitation)); err != nil {
-		return err
+		return nil, err
 	}
 	// A change of address that came just before the link was stored has not ended it, so the link is not sent.
 	latest, err := s.findUser(ctx, user.GetId())
 	if err != nil || latest.GetAddress() != user.GetAddress() {
-		return err
+		return nil, err
 	}
 	inChinese := user.GetLanguage() == "zh" || user.GetLanguage() == "" && caller.ReadsChinese()
-	url := joinURL(s.ConsoleURL, code)
-	return s.SendMail(ctx, account.ResetLetter(user.GetAddress(), user.GetName(), url, inChinese))
+	return new(account.ResetLetter(user.GetAddress(), user.GetName(), joinURL(s.ConsoleURL, code), inChinese)), nil
 }
 
-// SendLetters sends what waits until ctx ends.
+// SendLetters sends what waits until ctx ends. Letters are written one after another, so that nobody gets two links,
+// and are sent side by side, so that one which a server is slow to take holds up no other.
 func (s *Service) SendLetters(ctx context.Context) {
+	report := func(err error) {
+		if err != nil && ctx.Err() == nil {
+			s.Logger.Warn("cannot send password-reset link", "error", err)
+		}
+	}
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	connections := make(chan struct{}, maxMailConnections)
 	for {
 		select {
-		case send := <-s.letters:
-			if err := send(ctx); err != nil && ctx.Err() == nil {
-				s.Logger.Warn("cannot send password-reset link", "error", err)
+		case request := <-s.letters:
+			letter, err := s.writeResetLetter(ctx, request)
+			report(err)
+			if letter == nil {
+				continue
 			}
+			connections <- struct{}{} // Each sender ends with ctx, or after its timeout.
+			sending.Go(func() {
+				defer func() { <-connections }()
+				report(s.SendMail(endpoint.WithCaller(ctx, request.caller), *letter))
+			})
 		case <-ctx.Done():
 			return
 		}

@@ -92,7 +92,7 @@ func (s *Service) registerPasskeys(to *endpoint.Operations) {
 // passkeys returns what registers and checks passkeys for this installation.
 func (s *Service) passkeys(ctx context.Context) (signin.Passkeys, error) {
 	secret, err := s.LiveSecret(ctx)
-	return signin.Passkeys{Secret: secret, Now: time.Now}, err
+	return signin.Passkeys{Secret: secret, Now: time.Now, Logger: s.Log(ctx)}, err
 }
 
 // withPasskeys returns a user with their passkeys decoded.
@@ -146,7 +146,7 @@ func (s *Service) beginPasskey(ctx context.Context, _ *struct{}) (*beginPasskeyO
 		return nil, err
 	}
 	out := &beginPasskeyOutput{}
-	out.Body.Options, out.Body.State, err = passkeys.BeginRegistration(endpoint.CallerOf(ctx).Origin(), holder)
+	out.Body.Options, out.Body.State, err = passkeys.BeginRegistration(endpoint.CallerOf(ctx).PageOrigin(), holder)
 	return out, err
 }
 
@@ -219,7 +219,7 @@ func (s *Service) beginPasskeySession(ctx context.Context, _ *struct{}) (*beginP
 		return nil, err
 	}
 	out := &beginPasskeyOutput{}
-	out.Body.Options, out.Body.State, err = passkeys.BeginSignIn(endpoint.CallerOf(ctx).Origin())
+	out.Body.Options, out.Body.State, err = passkeys.BeginSignIn(endpoint.CallerOf(ctx).PageOrigin())
 	return out, err
 }
 

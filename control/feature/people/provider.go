@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
@@ -28,7 +29,7 @@ type ProviderFields struct {
 	Title    string      `json:"title,omitempty" maxLength:"100" doc:"Name on the button; default: the provider's name."`
 	Issuer   string      `json:"issuer,omitempty" maxLength:"2048" doc:"Address of an OpenID Connect provider, exactly as the provider gives it. If left out, a proxy signs people in and identifies them in a request header."`
 	ClientID string      `json:"client_id,omitempty" maxLength:"1000" doc:"Id under which this server is registered with the provider."`
-	Scopes   []string    `json:"scopes,omitempty" maxItems:"20" doc:"Scopes to request besides openid; default: profile and email."`
+	Scopes   []string    `json:"scopes,omitempty" maxItems:"20" doc:"Scopes to request besides openid; default: profile, email, and the scope that is called like the groups' claim if the provider offers one."`
 	Groups   string      `json:"groups,omitempty" maxLength:"200" doc:"Claim, or header of the proxy, that contains the person's groups, such as groups or realm_access.roles."`
 	Roles    []GroupRole `json:"roles,omitempty" maxItems:"200" doc:"Roles by group, updated at each sign-in. If left out, only existing users can sign in, and they keep their roles."`
 	Trusted  bool        `json:"trust_addresses,omitempty" doc:"Treat addresses as confirmed if the provider does not say whether they are."`
@@ -54,18 +55,25 @@ type putProviderInputBody struct {
 
 type listProvidersOutput struct {
 	Body struct {
-		Providers []ProviderBody `json:"providers" doc:"Sorted by name."`
+		Providers  []ProviderBody `json:"providers" doc:"Sorted by name."`
+		ConsoleURL string         `json:"console_url" doc:"What the redirect URLs of all providers begin with."`
 	}
 }
 
 func (s *Service) registerProviderSettings(to *endpoint.Operations) {
 	s.registerApplicants(to)
+	s.registerProviderTests(to)
 	endpoint.Register(to, endpoint.Operation(
 		"list-providers", "GET /v1/providers", "providers",
 		"List the providers for single sign-on",
 	), func(ctx context.Context, _ *struct{}) (*listProvidersOutput, error) {
 		field := func(out *listProvidersOutput) *[]ProviderBody { return &out.Body.Providers }
-		return endpoint.ListAll(s.Core, state.Providers, showProvider(ctx), field)(ctx, nil)
+		out, err := endpoint.ListAll(s.Core, state.Providers, showProvider(ctx), field)(ctx, nil)
+		if err != nil {
+			return nil, err
+		}
+		out.Body.ConsoleURL = endpoint.CallerOf(ctx).Origin()
+		return out, nil
 	})
 	get := func(ctx context.Context, in *endpoint.NamePath) (*endpoint.Output[ProviderBody], error) {
 		return endpoint.GetOne(s.Core, "provider", state.GetProvider, showProvider(ctx))(ctx, in)
@@ -217,6 +225,9 @@ func (s *Service) checkOpenID(fields *ProviderFields) error {
 	switch {
 	case err != nil || !isPlainWebAddress(issuer):
 		return endpoint.InvalidField("issuer", fields.Issuer, "is not an address like https://login.example.com")
+	case strings.Contains(issuer.Path, "/.well-known/"):
+		return endpoint.InvalidField("issuer", fields.Issuer,
+			"is the address of the provider's description; open it, and enter the issuer that it names")
 	case issuer.Scheme == "http" && s.serviceAddresses == nil:
 		return endpoint.InvalidField("issuer", fields.Issuer,
 			"must begin with https://; to allow http:// on your own network, start the nodes with --private-services yes")

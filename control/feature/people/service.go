@@ -1,7 +1,6 @@
 package people
 
 import (
-	"context"
 	"net/netip"
 
 	"suodi/control/access/auth"
@@ -18,8 +17,10 @@ type Service struct {
 	// services connects to providers and mail servers.
 	services  *dial.Dialer
 	providers *signin.Providers
+
+	testAnswers testAnswers
 	// letters are those that strangers have asked for: see SendLetters.
-	letters          chan func(context.Context) error
+	letters          chan resetRequest
 	serviceAddresses func(netip.AddrPort) bool // Config.ServiceAddresses
 	permitted        func(auth.Grant) []string // Config.Permitted
 }
@@ -42,7 +43,7 @@ func New(core *endpoint.Core, config Config) *Service {
 		keys:             config.Keys,
 		services:         services,
 		providers:        signin.NewProviders(services.Transport()),
-		letters:          make(chan func(context.Context) error, maxLetters),
+		letters:          make(chan resetRequest, maxLetters),
 		serviceAddresses: config.ServiceAddresses,
 		permitted:        config.Permitted,
 	}

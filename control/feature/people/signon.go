@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -38,6 +40,10 @@ func redirectOf(origin, provider string) string { return origin + "/signin/" + p
 // SignOn is a route outside the API: browsers open it, and get a page.
 func (s *Service) SignOn(w http.ResponseWriter, r *http.Request) {
 	next, err := s.signOnStep(w, r)
+	if errors.Is(err, errTestAnswered) {
+		writeTestPage(w, r)
+		return
+	}
 	if err != nil {
 		caller := endpoint.CallerOf(r.Context())
 		s.Refused.Note(caller, "single sign-on")
@@ -69,13 +75,12 @@ func (s *Service) signOnStep(w http.ResponseWriter, r *http.Request) (string, er
 			return "", endpoint.Problem(http.StatusForbidden,
 				account.Title(provider)+" has not signed you in; open the console through it")
 		}
-	case strings.HasSuffix(r.URL.Path, "/callback"):
-		person, err = s.fromCallback(r, provider)
-		if err != nil {
-			return "", err
-		}
 	default:
-		return s.beginAttempt(ctx, w, provider)
+		var next string
+		person, next, err = s.openIDStep(w, r, provider)
+		if person == nil {
+			return next, err
+		}
 	}
 	user, err := s.LetIn(ctx, provider, person)
 	if err != nil {
@@ -101,62 +106,82 @@ func (s *Service) openIDClient(ctx context.Context, provider *state.Provider) (*
 		Client:   provider.GetClient(),
 		Secret:   secret,
 		Scopes:   provider.GetScopes(),
+		Groups:   provider.GetGroups(),
 		Redirect: redirectOf(endpoint.CallerOf(ctx).Origin(), provider.GetName()),
-	}
-	if len(client.Scopes) == 0 {
-		client.Scopes = []string{"profile", "email"}
 	}
 	return client, nil
 }
 
-// beginAttempt returns a provider's page for signing in, and gives the browser a cookie for its way back.
-func (s *Service) beginAttempt(ctx context.Context, w http.ResponseWriter, provider *state.Provider) (string, error) {
+// openIDStep returns who has come back from a provider of OpenID Connect, or else the provider's page to go to.
+func (s *Service) openIDStep(
+	w http.ResponseWriter, r *http.Request, provider *state.Provider,
+) (person *signin.Person, next string, err error) {
+	ctx, query, name, now := r.Context(), r.URL.Query(), provider.GetName(), time.Now()
 	client, err := s.openIDClient(ctx, provider)
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	signingKey, err := s.LiveSecret(ctx)
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
-	attempt := signin.Begin(signingKey, provider.GetName(), time.Now())
-	page, err := s.providers.Page(ctx, client, attempt)
+	goToProvider := func(attempt signin.Attempt) (*signin.Person, string, error) {
+		page, err := s.providers.Page(ctx, client, attempt)
+		if err != nil {
+			return nil, "", s.providerProblem(ctx, provider, err)
+		}
+		rememberAttempt(w, r, attempt)
+		return nil, page, nil
+	}
+	if !strings.HasSuffix(r.URL.Path, "/callback") {
+		return goToProvider(signin.Begin(signingKey, name, now))
+	}
+	attempt, err := signin.ResumeTest(signingKey, name, query.Get("state"), now)
+	isTest := err == nil
+	if !isTest {
+		attempt, err = signin.Resume(signingKey, name, attemptsOf(r), query.Get("state"), now)
+	}
+	switch {
+	case err != nil:
+		return nil, "", err
+	case client.ShouldTryAgain(attempt, query.Get("error")):
+		return goToProvider(attempt.Second(now))
+	case isTest:
+		s.testAnswers.put(attempt.ID(), query)
+		return nil, "", errTestAnswered
+	}
+	claims, err := s.redeem(ctx, client, attempt, query)
 	if err != nil {
-		return "", s.providerProblem(ctx, provider, err)
+		return nil, "", s.providerProblem(ctx, provider, err)
 	}
-	cookie := endpoint.CallerOf(ctx).AttemptCookie().With(attempt.Text, signin.AttemptLife)
-	cookie.SameSite = http.SameSiteLaxMode // Strict ones are not sent on the way back.
-	http.SetCookie(w, &cookie)
-	return page, nil
+	return claims.Person(client.Groups), "", nil
 }
 
-// fromCallback returns who has come back from a provider.
-func (s *Service) fromCallback(r *http.Request, provider *state.Provider) (*signin.Person, error) {
-	ctx, query := r.Context(), r.URL.Query()
-	client, err := s.openIDClient(ctx, provider)
+// attemptsOf returns the value of the cookie with a browser's attempts, which is empty if it has none.
+func attemptsOf(r *http.Request) string {
+	cookie, err := r.Cookie(endpoint.CallerOf(r.Context()).AttemptCookie().Name)
 	if err != nil {
-		return nil, err
+		return ""
 	}
-	signingKey, err := s.LiveSecret(ctx)
-	if err != nil {
-		return nil, err
-	}
-	cookie, err := r.Cookie(endpoint.CallerOf(ctx).AttemptCookie().Name)
-	if err != nil {
-		return nil, signin.ErrAttempt
-	}
-	attempt, err := signin.Resume(signingKey, provider.GetName(), cookie.Value, query.Get("state"), time.Now())
-	if err != nil {
-		return nil, s.providerProblem(ctx, provider, err)
-	}
+	return cookie.Value
+}
+
+// rememberAttempt gives a browser a cookie for its way back from a provider.
+func rememberAttempt(w http.ResponseWriter, r *http.Request, attempt signin.Attempt) {
+	cookie := endpoint.CallerOf(r.Context()).AttemptCookie().With(attempt.AddTo(attemptsOf(r)), signin.AttemptLife)
+	cookie.SameSite = http.SameSiteLaxMode // Strict ones are not sent on the way back.
+	http.SetCookie(w, &cookie)
+}
+
+// redeem returns what a provider says of the person whom it has sent back with a query.
+func (s *Service) redeem(
+	ctx context.Context, client *signin.OpenID, attempt signin.Attempt, query url.Values,
+) (*signin.Claims, error) {
 	if query.Get("code") == "" {
-		return nil, s.providerProblem(ctx, provider, signin.ErrDeclined)
+		code, description := query.Get("error"), query.Get("error_description")
+		return nil, fmt.Errorf("%w: %.50s %.200s", signin.ErrDeclined, code, description)
 	}
-	person, err := s.providers.Person(ctx, client, attempt, query.Get("code"), provider.GetGroups())
-	if err != nil {
-		return nil, s.providerProblem(ctx, provider, err)
-	}
-	return person, nil
+	return s.providers.Redeem(ctx, client, attempt, query.Get("code"))
 }
 
 // fromProxy returns whom a proxy has signed in. It returns nil for nobody, or if the proxy has not sent the request.
@@ -205,7 +230,7 @@ func (s *Service) providerProblem(ctx context.Context, provider *state.Provider,
 			title+" does not accept this server; an owner has to check client_id and client_secret")
 	}
 	return endpoint.Problem(http.StatusBadGateway,
-		title+" does not respond correctly; try again, or ask an owner to check the server's log")
+		title+" does not respond correctly; try again, or ask an owner to test the provider in the settings")
 }
 
 // unknownClientCodes are the errors of RFC 6749, 5.2, with which a provider refuses this server itself.

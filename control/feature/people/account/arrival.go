@@ -50,6 +50,9 @@ func (a Arrival) User(r raftstore.Reader) (*statepb.User, *statepb.PutUser, erro
 	if !state.HasAccount(user.User, a.identity()) {
 		user.Identities = append(user.Identities, a.identity())
 	}
+	if err := a.followAddress(r, user.User); err != nil {
+		return nil, nil, err
+	}
 	hasNoRole := len(user.GetRoles()) == 0
 	isNew := user.GetCreatedAt() == 0
 	if proto.Equal(before, user.User) || isNew && hasNoRole {
@@ -57,6 +60,56 @@ func (a Arrival) User(r raftstore.Reader) (*statepb.User, *statepb.PutUser, erro
 	}
 	change := &statepb.PutUser{User: user.User, Expected: feed.FromRevision(user.Revision), EndSessions: hasNoRole}
 	return user.User, change, nil
+}
+
+// Foresee returns the user that the person would be after signing in, or why they would be refused.
+func (a Arrival) Foresee(r raftstore.Reader) (*statepb.User, error) {
+	stored, err := a.find(r)
+	if err != nil {
+		return nil, err
+	}
+	a.IsLastOwner = ownsEverything(stored.User)
+	if a.IsLastOwner {
+		err = state.EachUser(r, func(other *state.User) error {
+			a.IsLastOwner = a.IsLastOwner && (other.GetId() == stored.GetId() || !ownsEverything(other.User))
+			return nil
+		})
+	}
+	if err != nil {
+		return nil, err
+	}
+	user, _, err := a.User(r)
+	if err == nil && len(user.GetRoles()) == 0 {
+		err = a.NoRole()
+	}
+	return user, err
+}
+
+func ownsEverything(user *statepb.User) bool {
+	return user.GetLeftAt() == 0 && slices.ContainsFunc(user.GetRoles(), func(role *statepb.Role) bool {
+		return people.Role(role.GetRole()) == people.Owner && role.GetDomain() == "" && role.GetSpace() == ""
+	})
+}
+
+// followAddress gives a user the address that the provider has verified for them now, as after a marriage. It leaves
+// users alone who sign in at several providers, which may disagree, and never takes an address from somebody else.
+func (a Arrival) followAddress(r raftstore.Reader, user *statepb.User) error {
+	address, _ := people.Address(a.Person.Address) // Without a valid one, they keep theirs.
+	isCertain := a.Person.OwnsAddress(false) && !a.Person.MayHaveLostAddress(a.Provider.GetIssuer())
+	if address == "" || address == user.GetAddress() || !isCertain || len(user.GetIdentities()) > 1 {
+		return nil
+	}
+	other, err := state.FindUser(r, address)
+	if err != nil || other != nil {
+		return err
+	}
+	hasLeft, err := state.HasLeft(r, a.identity(), address)
+	if err != nil || hasLeft {
+		return err
+	}
+	user.Address = address
+	user.AddressConfirmed = true
+	return nil
 }
 
 // NoRole returns the refusal for a person whose groups give them no role.
@@ -68,7 +121,7 @@ func (a Arrival) NoRole() error {
 			"you are in too many groups for "+title+" to list them, so you have no role here; ask an owner for one, or to have only this application's groups sent")
 	case len(groups) == 0:
 		return refuse(Forbidden,
-			title+" does not list any groups for you, so you have no role here; ask an owner for one")
+			title+" does not list any groups for you, so you have no role here; ask an owner for one, or to test the provider in the settings")
 	}
 	some := strings.Join(groups[:min(len(groups), 10)], ", ")
 	return refuse(Forbidden,
@@ -127,6 +180,10 @@ func (a Arrival) applicant() *statepb.Applicant {
 // proxy knows people by nothing but their addresses.
 func (a Arrival) checkSameAddress(r raftstore.Reader, user *state.User, applicant *statepb.Applicant) error {
 	title, issuer := Title(a.Provider), a.Provider.GetIssuer()
+	if !applicant.GetAddressConfirmed() && a.product() == signin.Authentik {
+		return refuse(Forbidden,
+			"there is already an account with the address "+applicant.GetAddress()+" here, and "+title+" does not confirm that it is yours; an owner has to give Authentik a scope mapping for email that sets email_verified")
+	}
 	if !applicant.GetAddressConfirmed() {
 		return refuse(Forbidden,
 			"there is already an account with the address "+applicant.GetAddress()+" here, and "+title+" does not confirm that it is yours; confirm it there, or sign in as before")

@@ -37,6 +37,7 @@ type outbox struct {
 	since   time.Time
 
 	slotLink func(ctx context.Context, domain, slug string, slot uint32) string
+	mail     func(ctx context.Context, to, subject, text string) error
 	noted    chan struct{}
 }
 
@@ -138,7 +139,7 @@ func (o *outbox) deliver(t *testing.T, transport http.RoundTripper, tries int) (
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		o.noted = make(chan struct{}, 10_000)
-		dispatcher := webhook.New(webhook.Config{Store: o, Transport: transport, SlotLink: o.slotLink})
+		dispatcher := webhook.New(webhook.Config{Store: o, Transport: transport, SlotLink: o.slotLink, Mail: o.mail})
 		go func() { defer close(done); dispatcher.Run(ctx) }()
 		for range tries {
 			<-o.noted

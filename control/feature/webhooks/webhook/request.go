@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/lib/mail"
 	"suodi/control/state/statepb"
 )
 
@@ -141,13 +143,15 @@ func (d *Dispatcher) mail(ctx context.Context, w *statepb.Webhook, e *statepb.Ev
 	}
 	text := strings.TrimPrefix(messageOf(Mail, e, d.config.Now()), word+" · ")
 	subject, _, _ := strings.Cut(text, "\n")
-	if e.GetMailTo() == "" {
-		return d.config.Mail(ctx, strings.TrimPrefix(w.GetUrl(), "mailto:"), subject, text+"\n")
-	}
-	if err := d.config.Mail(ctx, e.GetMailTo(), subject, text+"\n"); err != nil {
+	to := cmp.Or(e.GetMailTo(), strings.TrimPrefix(w.GetUrl(), "mailto:"))
+	err := d.config.Mail(ctx, to, subject, text+"\n")
+	switch {
+	case errors.Is(err, mail.ErrUnconfirmed): // A mailbox would show it twice.
+		return &refusal{err.Error(), forGood}
+	case err != nil && e.GetMailTo() != "":
 		return &refusal{err.Error(), thisAddress}
 	}
-	return nil
+	return err
 }
 
 // withSlotLinks returns an event with new links for its groups. The links are secrets, so stored

@@ -41,6 +41,13 @@
 		};
 	}
 
+	/** Chooses the encryption that a well-known port calls for, as soon as that is typed. */
+	function setHost(host: string) {
+		const usual = ['starttls', 'tls'].find((security) => host.trim().endsWith(`:${ports[security]}`));
+		f.host = host;
+		f.security = usual ?? f.security;
+	}
+
 	async function save() {
 		const [, host = f.host.trim(), port] = /^([^:]+):(\d+)$/.exec(f.host.trim()) ?? [];
 		const body = {
@@ -82,7 +89,7 @@
 	{#if stored}<Draft bind:this={unsaved} name="mail" bind:values={f} />{/if}
 	<Field
 		label={p().host}
-		bind:value={f.host}
+		bind:value={() => f.host, setHost}
 		placeholder="smtp.example.com"
 		help={p().hostHelp}
 		error={fieldError(wrong, 'host') ?? fieldError(wrong, 'port')}

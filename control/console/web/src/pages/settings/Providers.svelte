@@ -17,6 +17,7 @@
 	import Applicants from './Applicants.svelte';
 	import DeleteDialog from '../../parts/DeleteDialog.svelte';
 	import Mail from './Mail.svelte';
+	import ProviderTest from './ProviderTest.svelte';
 	import { providerWords as p } from './providerWords';
 	import SettingsList from '../../parts/SettingsList.svelte';
 	import { itemWords } from '../../text/itemWords';
@@ -29,6 +30,9 @@
 	let error: unknown = $state.raw();
 	let edited: Provider | null | undefined = $state.raw();
 	let gone: Provider | undefined = $state.raw();
+	let tested: Provider | undefined = $state.raw();
+	/** Where providers send people back to. Behind a proxy, only the server knows. */
+	let consoleURL = $state(location.origin);
 	let busy = $state(false);
 	let wrong: unknown = $state.raw();
 	/** What the page itself finds wrong. */
@@ -43,6 +47,7 @@
 		title: '',
 		issuer: '',
 		client_id: '',
+		scopes: '',
 		groups: '',
 		header: '',
 		networks: '',
@@ -56,6 +61,7 @@
 	async function read() {
 		const answer = await settle(api.GET('/v1/providers'));
 		[providers, error] = [answer.data?.providers ?? providers, answer.error];
+		consoleURL = answer.data?.console_url ?? consoleURL;
 	}
 
 	/** A role as a line of text: "marketing = editor of go.example.com". */
@@ -85,6 +91,7 @@
 			title: one?.title ?? '',
 			issuer: one?.issuer ?? '',
 			client_id: one?.client_id ?? '',
+			scopes: one?.scopes?.join(' ') ?? '',
 			groups: one?.groups ?? '',
 			header: one?.header ?? '',
 			networks: one?.networks?.join(' ') ?? '',
@@ -93,6 +100,8 @@
 			only: one?.only ?? false,
 		};
 	}
+
+	const wordsIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 
 	async function save() {
 		const lines = f.roles
@@ -108,12 +117,17 @@
 			return;
 		}
 		busy = true;
-		const { name, networks, roles: _, issuer, client_id, header, ...rest } = f;
+		const { name, networks, roles: _, issuer, client_id, header, scopes, ...rest } = f;
 		const by =
 			kind === 'proxy'
-				? { header: header.trim(), networks: networks.split(/[\s,]+/).filter(Boolean) }
-				: { issuer: issuer.trim(), client_id: client_id.trim(), ...(secret && { client_secret: secret }) };
-		const body = { ...rest, ...by, ...(edited?.scopes && { scopes: edited.scopes }), roles: lines.map(roleOf) };
+				? { header: header.trim(), networks: wordsIn(networks) }
+				: {
+						issuer: issuer.trim(),
+						client_id: client_id.trim(),
+						scopes: wordsIn(scopes),
+						...(secret && { client_secret: secret }),
+					};
+		const body = { ...rest, ...by, roles: lines.map(roleOf) };
 		const answer = await settle(
 			api.PUT('/v1/providers/{name}', {
 				params: { path: { name: name.trim() }, header: { 'Idempotency-Key': onceKey(), ...ifMatch(edited) } },
@@ -159,6 +173,9 @@
 			</p>
 			{#if one.needs_approval}<p class="second">{p().needsApproval}</p>{/if}
 		</div>
+		{#if one.issuer}
+			<Button label={`${p().try} ${one.name}`} onclick={() => (tested = one)}>{p().try}</Button>
+		{/if}
 		<Button label={`${w().change} ${one.name}`} onclick={() => edit(one)}>{w().change}</Button>
 	{/snippet}
 </SettingsList>
@@ -168,7 +185,10 @@
 {#if edited !== undefined}
 	{@const one = edited}
 	<Dialog open title={one?.name ?? p().add} wide onclose={() => (edited = undefined)}>
-		<Draft name="provider {one?.name ?? ''}" bind:values={() => ({ f, kind }), (draft) => ({ f, kind } = draft)} />
+		<Draft
+			name="provider {one?.name ?? ''}"
+			bind:values={() => ({ f, kind }), (draft) => ([f, kind] = [{ ...f, ...draft.f }, draft.kind])}
+		/>
 		{#if !one}
 			<Field
 				label={w().name}
@@ -195,7 +215,7 @@
 			<Field
 				label={p().client}
 				bind:value={f.client_id}
-				help={p().redirect(`${location.origin}/signin/${f.name.trim() || '…'}/callback`)}
+				help={p().redirect(`${consoleURL}/signin/${f.name.trim() || '…'}/callback`)}
 				error={fieldError(wrong, 'client_id')}
 			/>
 			<Field
@@ -207,6 +227,7 @@
 				help={one?.has_client_secret ? w().webhooks.secretHelp : undefined}
 				error={fieldError(wrong, 'client_secret')}
 			/>
+			<Field label={p().scopes} bind:value={f.scopes} optional help={p().scopesHelp} />
 		{:else}
 			<Field
 				label={p().header}
@@ -269,6 +290,7 @@
 		{/snippet}
 	</Dialog>
 {/if}
+{#if tested}<ProviderTest name={tested.name} onclose={() => (tested = undefined)} />{/if}
 {#if gone}
 	{@const one = gone}
 	<DeleteDialog

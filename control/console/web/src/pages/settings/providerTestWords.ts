@@ -1,0 +1,38 @@
+import { words } from '../../text/language.svelte';
+
+export const providerTestWords = words({
+	en: {
+		title: (name: string) => `Test ${name}`,
+		how: 'Sign in at the provider to see what it sends and which roles would follow. Nothing is stored.',
+		redirect: (url: string) => `The provider must allow this redirect URL: ${url}`,
+		open: 'Open the provider’s page',
+		address: 'Address of the last page',
+		addressHelp: 'Paste it only if no result appears here after you have signed in.',
+		letIn: (user: string) => `Would be signed in as ${user}`,
+		newUser: (user: string) => `Would become the new user ${user}`,
+		refused: 'Would not be let in',
+		roles: 'Roles',
+		groups: 'Groups',
+		scopes: 'Scopes',
+		none: 'None',
+		again: 'Test again',
+		close: 'Close',
+	},
+	zh: {
+		title: (name: string) => `测试 ${name}`,
+		how: '到登录服务那里登录一次，看看它发来什么、会得到哪些角色。不会保存任何内容。',
+		redirect: (url: string) => `登录服务必须允许这个回调地址：${url}`,
+		open: '打开登录服务的页面',
+		address: '最后一个页面的网址',
+		addressHelp: '登录后这里仍没有结果时才需要粘贴。',
+		letIn: (user: string) => `会以 ${user} 的身份登录`,
+		newUser: (user: string) => `会成为新用户 ${user}`,
+		refused: '不能登录',
+		roles: '角色',
+		groups: '群组',
+		scopes: 'Scope',
+		none: '无',
+		again: '再测一次',
+		close: '关闭',
+	},
+});
