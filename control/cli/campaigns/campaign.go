@@ -115,44 +115,53 @@ func reportCommand(c *command.Line) *cobra.Command {
 	return cmd
 }
 
+// selectors are the fields of the flags that choose a campaign's links. A campaign has at most one of them.
+var selectors = map[string]string{"tag": "tag", "utm-campaign": "utm_campaign", "space": "space", "link": "links"}
+
+// editCampaign changes the fields that flags give.
+func editCampaign(cmd *cobra.Command, _ []string, fields command.Fields) (client.Change, error) {
+	chosen := command.Fields{}
+	chosen.Take(cmd, selectors)
+	if len(chosen) > 0 {
+		for _, field := range selectors {
+			delete(fields, field)
+		}
+	}
+	fields.Merge(chosen)
+	fields.Take(cmd, map[string]string{"title": "title", "domain": "domain", "start": "start", "end": "end"})
+	fields.Take(cmd, map[string]string{"goal": "goal", "compare": "compare"})
+	if fields["goal"] == "" {
+		delete(fields, "goal")
+		delete(fields, "target")
+	}
+	fields.Take(cmd, map[string]string{"target": "target"})
+	return client.Change{}, nil
+}
+
 func setCommand(c *command.Line, campaigns command.Objects[client.Campaign]) *cobra.Command {
-	body := client.CampaignFields{}
-	target := 0
 	cmd := campaigns.Set(c, &cobra.Command{
 		Use: "set NAME", Short: "Save a campaign", Args: usage.Args("the campaign's name"),
-		Long: "Save a campaign. An existing campaign with the same name is replaced.",
+		Long: "Create a campaign or change it. Settings that are not given as flags stay the same, and an empty value removes a setting. Each of --tag, --utm-campaign, --space and --link replaces the others.",
 		Example: `  suodi campaign set spring --tag spring --start 2027-03-01 --end 2027-03-31 --goal orders --target 1500
   suodi campaign set fair --link go.example.com/stand --link go.example.com/flyer --compare spring`,
-	}, func(*cobra.Command, []string) (any, client.Change, error) {
-		if target > 0 {
-			body.Target = &target
-		}
-		if *body.Goal == "" {
-			body.Goal = nil // the API takes only the names of metrics
-		}
-		return body, client.Change{}, nil
-	}, func(a *client.Campaign) string { return "saved campaign " + a.Name })
+	}, editCampaign, func(a *client.Campaign) string { return "saved campaign " + a.Name })
 	flags := cmd.Flags()
-	for _, f := range []struct {
-		to          **string
-		name, usage string
-	}{
-		{&body.Title, "title", "`title` to display"},
-		{&body.Tag, "tag", "include links with this `tag`"},
-		{&body.UTMCampaign, "utm-campaign", "include clicks with this utm_campaign `value`"},
-		{&body.Space, "space", "include links in this `space`"},
-		{&body.Domain, "domain", "include only links on this `host`"},
-		{&body.Start, "start", "first `day` of the campaign, such as 2026-12-01"},
-		{&body.End, "end", "last `day` of the campaign"},
-		{&body.Goal, "goal", "`metric` for the goal: clicks, orders or members"},
-		{&body.Compare, "compare", "`name` of the campaign to compare it with"},
+	for _, f := range []struct{ name, usage string }{
+		{"title", "`title` to display"},
+		{"tag", "include links with this `tag`"},
+		{"utm-campaign", "include clicks with this utm_campaign `value`"},
+		{"space", "include links in this `space`"},
+		{"domain", "include only links on this `host`"},
+		{"start", "first `day` of the campaign, such as 2026-12-01"},
+		{"end", "last `day` of the campaign"},
+		{"goal", "`metric` for the goal: clicks, orders or members"},
+		{"compare", "`name` of the campaign to compare it with"},
 	} {
-		*f.to = new("")
-		flags.StringVar(*f.to, f.name, "", f.usage)
+		flags.String(f.name, "", f.usage)
 		usage.Complete(cmd, f.name, cobra.NoFileCompletions)
 	}
-	flags.StringArrayVar(&body.Links, "link", nil, "include this `link`; can be repeated")
-	flags.IntVar(&target, "target", 0, "target `number` for the goal")
+	flags.StringArray("link", nil, "include this `link`; can be repeated")
+	flags.Int("target", 0, "target `number` for the goal")
 	for _, name := range []string{"link", "target"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}

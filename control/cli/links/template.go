@@ -1,8 +1,6 @@
 package links
 
 import (
-	"encoding/json"
-
 	"github.com/spf13/cobra"
 
 	"suodi/control/cli/command"
@@ -33,24 +31,21 @@ func TemplateCommand(c *command.Line) *cobra.Command {
 
 func setTemplateCommand(c *command.Line, templates command.Objects[client.Template]) *cobra.Command {
 	f := &linkFlags{cli: c}
-	name := ""
 	cmd := templates.Set(c, &cobra.Command{
 		Use: "set NAME", Short: "Save a template, using the same flags as link create", Args: usage.Args("the template's name"),
-		Long: "Save a template, using the same flags as `suodi link create`. An existing template with that name is replaced.\n" +
+		Long: "Save a template, using the same flags as `suodi link create`. Settings that are not given as flags stay the same.\n" +
 			"Times such as +30d count from now, not from when a link is created.",
 		Example: `  suodi template set poster --tag print --utm-source poster --utm-medium qr --guard wechat
   suodi link create https://example.org/ --template poster`,
-	}, func(cmd *cobra.Command, _ []string) (any, client.Change, error) {
-		fields, err := f.fields(cmd)
-		if err != nil {
-			return nil, client.Change{}, err
-		}
-		text, err := json.Marshal(fields)
-		return client.PutTemplateInput{Title: &name, Fields: text}, f.Change(), err
+	}, func(cmd *cobra.Command, _ []string, template command.Fields) (client.Change, error) {
+		given, err := f.fields(cmd)
+		template.Merge(map[string]any{"fields": given})
+		template.Take(cmd, map[string]string{"name": "title"})
+		return f.Change(), err
 	}, func(t *client.Template) string { return "saved template " + t.Name })
 	f.register(cmd)
 	usage.GroupFlags(cmd, flagGroups())
-	cmd.Flags().StringVar(&name, "name", "", "`text` that describes the template")
+	cmd.Flags().String("name", "", "`text` that describes the template")
 	usage.Complete(cmd, "name", cobra.NoFileCompletions)
 	return cmd
 }

@@ -49,30 +49,34 @@ need --click-parameter, so that the shop can report orders. Only confirmed order
 }
 
 func setCommand(c *command.Line, partners command.Objects[client.Partner]) *cobra.Command {
-	body := client.PartnerFields{Title: new(""), Domain: new(""), Customer: new(""), Payout: new(""), Share: new(10.0), Window: new(30), Hold: new(14), Paused: new(false), NewPage: new(false)}
-	space := ""
 	cmd := partners.Set(c, &cobra.Command{
 		Use: "set NAME", Short: "Save a partner", Args: usage.Args("the partner's name"),
-		Long: "Save a partner. An existing partner with that name is replaced; changed terms only apply to later orders.",
+		Long: "Create a partner or change them. Settings that are not given as flags stay the same; changed terms only apply to later orders.",
 		Example: `  suodi partner set li --title "Li's Pottery" --share 10
   suodi link create https://shop.example/ --slug li --tag partner:li --click-parameter sclid`,
-	}, func(*cobra.Command, []string) (any, client.Change, error) {
-		if space != "" {
-			body.Space = &space
+	}, func(cmd *cobra.Command, _ []string, fields command.Fields) (client.Change, error) {
+		fields.Take(cmd, map[string]string{
+			"title": "title", "domain": "domain", "space": "space", "customer": "customer", "payout": "payout",
+			"share": "share", "window": "window", "hold": "hold", "paused": "paused", "new-page": "new_page",
+		})
+		return client.Change{}, nil
+	}, func(p *client.Partner) string {
+		if p.Paused {
+			return "saved partner " + p.Name + ", who is paused until you set --paused=false; their page is " + p.URL
 		}
-		return body, client.Change{}, nil
-	}, func(p *client.Partner) string { return "saved partner " + p.Name + "; their page is " + p.URL })
+		return "saved partner " + p.Name + "; their page is " + p.URL
+	})
 	flags := cmd.Flags()
-	flags.StringVar(body.Title, "title", "", "`text` to display")
-	flags.StringVar(body.Domain, "domain", "", "`host` of the partner's links (default: the default domain)")
-	flags.StringVar(&space, "space", "", "count only links in this `space`, which is fixed when the partner is created (default: all links of the domain)")
-	flags.StringVar(body.Customer, "customer", "", "the partner's customer `id` in your shop, so that commissions on their own orders are held")
-	flags.StringVar(body.Payout, "payout", "", "payment `details`, shown in your monthly table")
-	flags.Float64Var(body.Share, "share", 10, "`percentage` of each order's value that the partner earns")
-	flags.IntVar(body.Window, "window", 30, "count orders up to this many `days` after a click")
-	flags.IntVar(body.Hold, "hold", 14, "wait this many `days` after an order before its commission can be paid")
-	flags.BoolVar(body.Paused, "paused", false, "pause the partner: new orders earn no commission")
-	flags.BoolVar(body.NewPage, "new-page", false, "give the partner's page a new address; the old one stops working")
+	flags.String("title", "", "`text` to display")
+	flags.String("domain", "", "`host` of the partner's links (default: the default domain)")
+	flags.String("space", "", "count only links in this `space`, which is fixed when the partner is created (default: all links of the domain)")
+	flags.String("customer", "", "the partner's customer `id` in your shop, so that commissions on their own orders are held")
+	flags.String("payout", "", "payment `details`, shown in your monthly table")
+	flags.Float64("share", 10, "`percentage` of each order's value that the partner earns")
+	flags.Int("window", 30, "count orders up to this many `days` after a click")
+	flags.Int("hold", 14, "wait this many `days` after an order before its commission can be paid")
+	flags.Bool("paused", false, "pause the partner: new orders earn no commission")
+	flags.Bool("new-page", false, "give the partner's page a new address; the old one stops working")
 	for _, name := range []string{"title", "domain", "space", "customer", "payout", "share", "window", "hold"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}

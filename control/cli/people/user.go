@@ -2,6 +2,7 @@
 package people
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"strings"
@@ -36,6 +37,35 @@ func (r *role) flags(cmd *cobra.Command, c *command.Line) {
 	for _, name := range []string{"space", "tag"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
+}
+
+// change returns a user's roles, with the one for the flags' place as the flags say. A creator keeps the tags and the
+// template that are not given.
+func (r *role) change(cmd *cobra.Command, roles []client.RoleFields) ([]client.RoleFields, error) {
+	all := []client.RoleFields{}
+	var had client.RoleFields
+	for _, has := range roles {
+		if has.Domain == r.Domain && has.Space == r.Space {
+			had = has
+		} else {
+			all = append(all, has)
+		}
+	}
+	changed := r.RoleFields
+	changed.Role = cmp.Or(r.Role, had.Role)
+	switch changed.Role {
+	case "":
+		return nil, usage.Wrong(cmd, "the user has no role for this place; add --role creator, or name the place with --domain or --space")
+	case "none":
+		return all, nil
+	}
+	if changed.Role == had.Role && !cmd.Flags().Changed("tag") {
+		changed.Tags = had.Tags
+	}
+	if changed.Role == had.Role && !cmd.Flags().Changed("template") {
+		changed.Template = had.Template
+	}
+	return append(all, changed), nil
 }
 
 // describe returns roles as people read them.
@@ -157,19 +187,14 @@ func setCommand(c *command.Line) *cobra.Command {
 			if cmd.Flags().Changed("address") {
 				request.Body.Address = client.Set(address)
 			}
-			if r.Role != "" {
+			if r.Role != "" || cmd.Flags().Changed("tag") || cmd.Flags().Changed("template") {
 				u, got, err := command.Ask(cmd.Context(), c, (*client.Client).GetUser, client.GetUserRequest{ID: args[0]})
 				if err != nil {
 					return err
 				}
-				all := []client.RoleFields{}
-				for _, has := range u.Roles {
-					if has.Domain != r.Domain || has.Space != r.Space {
-						all = append(all, has)
-					}
-				}
-				if r.Role != "none" {
-					all = append(all, r.RoleFields)
+				all, err := r.change(cmd, u.Roles)
+				if err != nil {
+					return err
 				}
 				request.Body.Roles, request.IfMatch = client.Set(all), got.ETag()
 			}

@@ -68,40 +68,51 @@ func pairs(w *client.Webhook) [][2]string {
 	return shown
 }
 
+// editWebhook changes the fields that the command line gives.
+func editWebhook(c *command.Line, cmd *cobra.Command, args []string, fields command.Fields) error {
+	if len(args) > 1 {
+		fields["url"] = args[1]
+	}
+	if fields["url"] == nil {
+		return usage.Args("the webhook's name", "the URL")(cmd, args)
+	}
+	delete(fields, "order") // The server keeps it. For a chat it shows strict, whatever was chosen.
+	fields.Take(cmd, map[string]string{
+		"event": "events", "format": "format", "secret": "secret", "tag": "tag", "paused": "paused", "order": "order",
+		"batch": "batch",
+	})
+	fields.DropEmpty("format", "order")
+	of := cmd.Flags().Lookup("link")
+	if !of.Changed {
+		return nil
+	}
+	fields["domain"], fields["slug"] = "", ""
+	if of.Value.String() == "" {
+		return nil
+	}
+	s, err := c.Connect()
+	if err != nil {
+		return err
+	}
+	key, err := s.Find(cmd.Context(), of.Value.String())
+	fields["domain"], fields["slug"] = key.Domain, key.Slug
+	return err
+}
+
 func setCommand(c *command.Line, webhooks command.Objects[client.Webhook]) *cobra.Command {
-	events, format, secret, tag, of, paused, order, batch := []string(nil), "", "", "", "", false, "", 0
 	cmd := webhooks.Set(c, &cobra.Command{
-		Use: "set NAME URL", Short: "Create or replace a webhook", Args: usage.Args("the webhook's name", "the URL"),
-		Long: "Create or replace a webhook. A replaced webhook keeps its secret unless you give a new one.",
+		Use: "set NAME [URL]", Short: "Create or change a webhook",
+		Args: usage.ArgsFrom("the webhook's name", "the URL"),
+		Long: "Create a webhook or change it. Settings that are not given stay the same, and an empty value removes a setting.",
 		Example: `  suodi webhook set ops https://hooks.example.com/suodi --secret "$SECRET"
   suodi webhook set team "$DINGTALK_URL" --format dingtalk --secret "$SECRET" --event link.banned --event link.expired
   suodi webhook set launch https://hooks.example.com/clicks --event clicks --tag launch`,
-	}, func(cmd *cobra.Command, args []string) (any, client.Change, error) {
-		body := client.PutWebhookInput{URL: args[1], Format: &format, Paused: &paused, Events: events}
-		if cmd.Flags().Changed("secret") {
-			body.Secret = &secret
-		}
-		if tag != "" {
-			body.Tag = &tag
-		}
-		if order != "" {
-			body.Order = &order
-		}
-		if batch != 0 {
-			body.Batch = &batch
-		}
-		if of == "" {
-			return body, client.Change{}, nil
-		}
-		s, err := c.Connect()
-		if err != nil {
-			return nil, client.Change{}, err
-		}
-		key, err := s.Find(cmd.Context(), of)
-		domain, slug := string(key.Domain), string(key.Slug)
-		body.Domain, body.Slug = &domain, &slug
-		return body, client.Change{}, err
+	}, func(cmd *cobra.Command, args []string, fields command.Fields) (client.Change, error) {
+		return client.Change{}, editWebhook(c, cmd, args, fields)
 	}, func(w *client.Webhook) string {
+		if w.Paused {
+			return fmt.Sprintf("webhook %s is paused until you set --paused=false", w.Name)
+		}
 		return fmt.Sprintf("webhook %s receives %s", w.Name, strings.Join(w.Events, ", "))
 	})
 	kinds := []string{
@@ -124,14 +135,14 @@ func setCommand(c *command.Line, webhooks command.Objects[client.Webhook]) *cobr
 		"clicks",
 	}
 	formats := []string{"generic", "wecom", "dingtalk", "feishu", "slack", "mail"}
-	cmd.Flags().StringArrayVar(&events, "event", nil, "`type` of event to deliver; can be repeated: "+strings.Join(kinds, ", ")+"; default: all except clicks, which are sent once a second; none: only the reports of campaigns that choose it")
-	cmd.Flags().StringVar(&format, "format", "generic", "message `format`: "+strings.Join(formats, ", "))
-	cmd.Flags().StringVar(&secret, "secret", "", "`secret` to sign deliveries with; empty for no signature")
-	cmd.Flags().StringVar(&tag, "tag", "", "only events for links with this `tag`")
-	cmd.Flags().StringVar(&of, "link", "", "only events for this `link`")
-	cmd.Flags().BoolVar(&paused, "paused", false, "hold back events until you set the webhook again without --paused")
-	cmd.Flags().StringVar(&order, "order", "", "`order` of events: link (in order for each link) or strict (in order across all links); default: unchanged, or link for a new webhook")
-	cmd.Flags().IntVar(&batch, "batch", 0, "deliver up to `n` events per request, as a list; 0 for one event per request")
+	cmd.Flags().StringArray("event", nil, "`type` of event to deliver; can be repeated: "+strings.Join(kinds, ", ")+"; default: all except clicks, which are sent once a second; none: only the reports of campaigns that choose it")
+	cmd.Flags().String("format", "generic", "message `format`: "+strings.Join(formats, ", "))
+	cmd.Flags().String("secret", "", "`secret` to sign deliveries with; empty for no signature")
+	cmd.Flags().String("tag", "", "only events for links with this `tag`")
+	cmd.Flags().String("link", "", "only events for this `link`")
+	cmd.Flags().Bool("paused", false, "hold back events until you set --paused=false")
+	cmd.Flags().String("order", "", "`order` of events: link (in order for each link) or strict (in order across all links); default: link")
+	cmd.Flags().Int("batch", 0, "deliver up to `n` events per request, as a list; 0 for one event per request")
 	usage.Complete(cmd, "order", cobra.FixedCompletions([]string{"link", "strict"}, cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "event", cobra.FixedCompletions(kinds, cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "format", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp))
