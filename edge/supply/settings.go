@@ -32,6 +32,8 @@ const (
 type settings struct {
 	encoded []byte // workerpb.Settings
 	hash    []byte
+	// answered has the domains that the worker answers itself. The links of the others may be behind a secret filter.
+	answered map[string]bool
 	// withheld has the filters that links may bind and the worker lacks, and basis stands for them.
 	withheld map[string]bool
 	basis    uint64
@@ -266,5 +268,9 @@ func (m *settingsMaker) finish(made *workerpb.Settings, withheld map[string]bool
 		return nil, fmt.Errorf("encode the settings: %w", err)
 	}
 	hash := sha256.Sum256(encoded)
-	return &settings{encoded: encoded, hash: hash[:], withheld: withheld, basis: made.GetBasis()}, nil
+	answered := map[string]bool{}
+	for _, domain := range made.GetDomains() {
+		answered[domain.GetName()] = !domain.GetHandedOn()
+	}
+	return &settings{encoded: encoded, hash: hash[:], answered: answered, withheld: withheld, basis: made.GetBasis()}, nil
 }

@@ -149,12 +149,12 @@ func (s *Supply) serveShard(asker *feedpb.Worker, path string) ([]byte, *refusal
 	if !isShard || of.GetBits()+maxBitsOff < bestBits(s.config.Table.Links()) {
 		return nil, malformed
 	}
-	if !slices.Contains(asker.GetDomains(), of.GetDomain()) {
-		return nil, otherDomain
-	}
 	settings, err := s.stock.settingsOf(&s.config, asker)
 	if err != nil {
 		return nil, s.failed(err)
+	}
+	if !settings.answered[of.GetDomain()] {
+		return nil, otherDomain
 	}
 	// The revision is read first, so that the shard has all changes up to it.
 	shard := &workerpb.Shard{Of: of, Basis: settings.basis}
@@ -200,8 +200,7 @@ func (s *Supply) serveVisit(asker *feedpb.Worker, body []byte) ([]byte, *refusal
 		return nil, malformed
 	}
 	domain := s.config.Settings.Routing.Load().DomainOf(answer.HostName(handed.Request.Host))
-	isAbsolute := !bytes.HasPrefix(handed.Request.Target, []byte{'/'}) // Such a target names a host of its own.
-	if isAbsolute || !slices.Contains(asker.GetDomains(), domain) {
+	if !handed.HasPath() || !slices.Contains(asker.GetDomains(), domain) {
 		return nil, otherDomain
 	}
 	var response answer.Response

@@ -33,7 +33,9 @@ type shards struct {
 	visit      *message.Visit
 	isOnSite   bool
 	wanted     []string // the paths of the shards that it needs
+	hasFound   bool
 	hasMetMark bool
+	isGuessing bool // that it has no link, since a shard is missing and cannot be had
 }
 
 func newShards(clock *clock) *shards {
@@ -43,7 +45,8 @@ func newShards(clock *clock) *shards {
 // begin begins a visit.
 func (s *shards) begin(visit *message.Visit, isOnSite bool) {
 	s.visit, s.isOnSite = visit, isOnSite
-	s.wanted, s.hasMetMark = s.wanted[:0], false
+	s.wanted = s.wanted[:0]
+	s.hasFound, s.hasMetMark, s.isGuessing = false, false, false
 }
 
 // Lookup implements answer.Links.
@@ -52,20 +55,20 @@ func (s *shards) Lookup(key []byte) (record link.Record, found bool) {
 	at := shardKey{string(domain), message.IndexOf(message.KeyHash(key), s.bits)}
 	element := s.byKey[at]
 	switch {
+	case s.isGuessing: // A link for a whole folder must not answer in place of one that is missing.
+		return nil, false
 	case element == nil && s.visit.IsAlone:
 		// A site must not go down with the edges. Elsewhere the visitor is told to try again, and not that there is no
 		// such link.
+		s.isGuessing = s.isOnSite && !s.hasFound
 		return nil, !s.isOnSite
-	case element == nil:
+	case element == nil, !s.visit.TakesOld && s.isOld(shardIn(element)):
 		s.want(at)
 		return nil, false
 	}
 	s.byUse.MoveToFront(element)
-	held := shardIn(element)
-	if !s.visit.TakesOld && s.isOld(held) {
-		s.want(at)
-	}
-	record, found = held.find(slug)
+	record, found = shardIn(element).find(slug)
+	s.hasFound = s.hasFound || found
 	s.hasMetMark = s.hasMetMark || found && record == nil
 	return record, found
 }

@@ -116,7 +116,7 @@ func (w *Worker) Answer(text []byte) []byte {
 // decide answers a visit, and returns message.Send if that answer holds.
 func (w *Worker) decide(text []byte) message.Kind {
 	request := &w.visit.Request
-	if w.visit.Read(text) != nil || !w.hosts.isAnswered(request.Host) || request.NeedsFleet() {
+	if w.visit.Read(text) != nil || !w.visit.HasPath() || !w.hosts.isAnswered(request.Host) || request.NeedsFleet() {
 		return message.HandOn
 	}
 	w.fleet.isNeeded = false
@@ -128,6 +128,8 @@ func (w *Worker) decide(text []byte) message.Kind {
 	case wanted > 0:
 		return message.Fetch
 	case w.fleet.isNeeded, w.shards.hasMetMark && !w.visit.IsAlone:
+		return message.HandOn
+	case w.shards.isGuessing && w.response.Field("Location") != nil: // A link may come before the rule that redirects.
 		return message.HandOn
 	}
 	return message.Send

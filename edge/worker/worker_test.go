@@ -90,6 +90,10 @@ func (r *rig) giveShard(index uint32, revision uint64, links ...*workerpb.Link) 
 	})
 }
 
+func (r *rig) indexOf(slug string) uint32 {
+	return message.IndexOf(message.KeyHash([]byte(host+"\x00"+slug)), r.bits)
+}
+
 func (r *rig) link(slug string) *workerpb.Link {
 	record, err := link.EncodeRecord(link.RecordFields{
 		Kind: link.KindRedirect, State: link.StateActive, Status: 302, Destination: destination,
@@ -129,6 +133,28 @@ func TestShardsAreFetchedWhenNeeded(t *testing.T) {
 	r.want("", host+"/a", "fetch")
 	r.giveShard(0, r.revision)
 	r.want("", host+"/a", "send 404")
+}
+
+func TestTargetNamesNoOtherHost(t *testing.T) {
+	r := newRig(t, 0)
+	text := "\nGET\n" + host + "\nhttp://other.example/a\n192.0.2.1\n\n\n0\n\n"
+	if got := r.Answer([]byte(text)); !bytes.HasPrefix(got, []byte(message.HandOn)) {
+		t.Errorf("a target in absolute form is answered with %q", got)
+	}
+}
+
+func TestSiteWithoutEdgesGuessesNoRedirect(t *testing.T) {
+	r := newRig(t, 12)
+	settings := r.plainSettings()
+	site := settings.GetDomains()[0].GetSettings()
+	site.Origin, site.Prefixes = &feedpb.Origin{Url: "http://192.0.2.2"}, true
+	r.setSettings(settings)
+	r.giveShard(r.indexOf("tea/*"), r.revision, r.link("tea/*"))
+	r.want("oa", host+"/tea/green", "pass")
+	for _, slug := range []string{"tea/green", "tea/green/*"} {
+		r.giveShard(r.indexOf(slug), r.revision)
+	}
+	r.want("oa", host+"/tea/green", "send 302")
 }
 
 func TestOnlyAnswersThatAreSentCount(t *testing.T) {
@@ -181,7 +207,7 @@ func TestWhatIsNewerIsHandedOn(t *testing.T) {
 func TestScannerLeavesMemoryBounded(t *testing.T) {
 	r := newRig(t, 12)
 	filler := &workerpb.Link{Slug: bytes.Repeat([]byte{'z'}, 40<<10)}
-	popular := message.IndexOf(message.KeyHash([]byte(host+"\x00a")), r.bits)
+	popular := r.indexOf("a")
 	r.giveShard(popular, r.revision, r.link("a"))
 	for index := range uint32(1000) {
 		if index != popular {

@@ -86,6 +86,9 @@ func (v *Visit) readHeaders(text []byte) error {
 	}
 }
 
+// HasPath reports whether the target is a path. One in absolute form names a host of its own.
+func (v *Visit) HasPath() bool { return bytes.HasPrefix(v.Request.Target, []byte{'/'}) }
+
 // Answer has an answerer answer the visit.
 func (v *Visit) Answer(answerer *answer.Answerer, response *answer.Response) {
 	if v.IsMissing {

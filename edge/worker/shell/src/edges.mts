@@ -14,6 +14,9 @@ export class Refusal extends Error {
 export const UNKNOWN_TOKEN = 401;
 const REFUSALS = [400, UNKNOWN_TOKEN, 413, 421];
 
+/** Milliseconds, more than an edge that hangs takes to fail again while visits come. */
+const AWAY_FOR = 10_000;
+
 export interface Question<T> {
 	path: string;
 	body?: Bytes;
@@ -28,15 +31,16 @@ export class Edges {
 	readonly #token: string;
 	#current = 0;
 	#failures = 0;
+	#failedAt = 0;
 
 	constructor(urls: string[], token: string) {
 		this.#urls = urls.map((url) => url.trim().replace(/\/$/, ''));
 		this.#token = token.trim();
 	}
 
-	/** Each edge has failed since one last answered. */
+	/** Each edge has failed since one last answered, and that is no old news. */
 	get areAway(): boolean {
-		return this.#failures >= this.#urls.length;
+		return this.#failures >= this.#urls.length && Date.now() - this.#failedAt < AWAY_FOR;
 	}
 
 	/** Asks the edges in turn. That is only for what may be asked twice. */
@@ -62,6 +66,7 @@ export class Edges {
 			if (asked === this.#current) {
 				this.#current = (asked + 1) % this.#urls.length;
 				this.#failures++;
+				this.#failedAt = Date.now();
 			}
 			throw new Error(`the edge at ${this.#urls[asked]} has failed: ${error}`);
 		}

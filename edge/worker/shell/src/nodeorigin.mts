@@ -30,7 +30,7 @@ export function askOrigin(request: http.IncomingMessage, answer: Answer, body?: 
 			resolve(answered);
 		});
 		request.on('error', (error) => passed.destroy(error));
-		if (body || request.headers.upgrade) passed.end(body);
+		if (body) passed.end(body);
 		else request.pipe(passed);
 	});
 }

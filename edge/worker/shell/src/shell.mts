@@ -13,6 +13,7 @@ const EDGE_TIME = 5000;
 
 /** How often a visit may ask for shards. The last time it takes old ones. */
 const ROUNDS = 3;
+const MAX_FETCHING = 16;
 
 /** Lets work go on after the answer. */
 export type Keep = (work: Promise<unknown>) => void;
@@ -34,8 +35,8 @@ export class Shell {
 	/** Returns what to send or where to pass. The visit isMissing if it comes again after an origin's 404 or 410. */
 	async answer(visit: Visit, edges: Edges, keep: Keep, isMissing = false): Promise<Answer> {
 		const flags = isMissing ? 'm' : '';
-		this.#tidyLater(edges, keep);
 		const own = await this.#answerItself(visit, flags, edges, keep).catch(this.#complain);
+		this.#tidyLater(edges, keep);
 		if (own) return own;
 		try {
 			if (!edges.areAway) return await handOn(visit, flags, edges);
@@ -53,7 +54,7 @@ export class Shell {
 			const answer = this.#ask(visit, round < ROUNDS ? flags : flags + 'o');
 			if (answer.kind === 'hand-on') break;
 			if (answer.kind !== 'fetch') return answer;
-			if (round === ROUNDS || edges.areAway) break;
+			if (round === ROUNDS || edges.areAway || this.#fetchesTooMany()) break;
 			await Promise.all(linesOf(answer).map((path) => this.#fetchShard(path, edges, keep)));
 		}
 		return undefined;
@@ -105,10 +106,18 @@ export class Shell {
 		}
 	}
 
+	/** A scanner needs another shard for each visit. An edge answers a visit with less work, and nothing is evicted. */
+	#fetchesTooMany(): boolean {
+		for (const [path, { at }] of this.#fetching) {
+			if (Date.now() - at > EDGE_TIME) this.#fetching.delete(path); // Its request may have been ended.
+		}
+		return this.#fetching.size >= MAX_FETCHING;
+	}
+
 	/** Fetches a shard once for all visits that want it. A visit finds out for itself whether that has worked. */
 	#fetchShard(path: string, edges: Edges, keep: Keep): Promise<void> {
 		let fetching = this.#fetching.get(path);
-		if (!fetching || Date.now() - fetching.at > EDGE_TIME) {
+		if (!fetching) {
 			const read = (shard: Bytes): void => this.#instance.take('take_shard', shard);
 			const asked = edges.askAny({ path, milliseconds: SHARD_TIME, read }).catch(this.#complain);
 			fetching = { at: Date.now(), done: asked.finally(() => this.#fetching.delete(path)) };
