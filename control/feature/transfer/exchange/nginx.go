@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"suodi/control/feature/transfer/patterns"
 	"suodi/control/protocol/link"
 )
 
@@ -187,10 +188,7 @@ func setLocation(row *Row, location []string) error {
 			to, row.Link.Forward.Query = base, "append"
 		}
 	}
-	kind, path := "", location[0]
-	if len(location) > 1 {
-		kind, path = location[0], location[1]
-	}
+	kind, path := patterns.SplitLocation(location)
 	row.Link.URL = to
 	if kind == "~" || kind == "~*" {
 		if kind == "~*" {

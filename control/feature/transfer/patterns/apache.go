@@ -209,6 +209,7 @@ func (w Rewrite) rule(conditions [][]string) (Rule, error) {
 	case f.has("P") || f.has("C") || f.has("S") || f.has("N"):
 		return rule, ErrNotRedirect
 	case status == 0 && to == "-" && f.has("L"):
+		rule.Remarks = append(rule.Remarks, "also keeps RedirectMatch from applying to its paths, which Apache does not")
 		return rule, nil
 	case rule.setStatus(status) != nil || isRedirect(status) && to == "-":
 		return rule, ErrNotRedirect

@@ -73,14 +73,24 @@ func NginxEntry(variable string, words []string) (Rule, error) {
 	return r.Rule, err
 }
 
+// SplitLocation returns the modifier of a location, or "", and its path or expression. No space is needed between them.
+func SplitLocation(words []string) (kind, text string) {
+	if len(words) > 1 {
+		return words[0], words[len(words)-1]
+	}
+	for _, kind := range []string{"=", "~*", "~", "^~"} {
+		if text, found := strings.CutPrefix(words[0], kind); found {
+			return kind, text
+		}
+	}
+	return "", words[0]
+}
+
 func (r *nginxRule) enterLocation(words []string) error {
 	if len(words) == 0 || strings.HasPrefix(words[0], "@") {
 		return ErrNotRedirect
 	}
-	kind, text := "", words[len(words)-1]
-	if len(words) > 1 {
-		kind = words[0]
-	}
+	kind, text := SplitLocation(words)
 	beginning := test{subject: path, expression: "^" + regexp.QuoteMeta(text)}
 	switch kind {
 	case "=":
