@@ -19,6 +19,8 @@ import (
 
 // PeersConfig configures Peers; zero means the default.
 type PeersConfig struct {
+	IsClassic bool // TLS visits offer X25519 alone, and not the key shares of a browser
+
 	Servers   []peer.Server     // ours first: ratios are relative to it; required
 	Programs  map[string]string // paths of programs by server name; others are searched for
 	Scenarios []Scenario        // default all
@@ -234,7 +236,7 @@ func (p *peers) measure(ctx context.Context, scenario Scenario) error {
 	var subjects []report.Subject
 	name := p.config.nameOf(scenario)
 	for _, process := range p.running {
-		subjects = append(subjects, report.Subject{Name: process.Server.Name, Scenario: name, Note: process.Server.Note})
+		subjects = append(subjects, report.Subject{Name: process.Server.Name, Scenario: name, Note: process.Note(ctx)})
 	}
 	takes, broken := p.running, make([]bool, len(p.running))
 	random := rand.New(rand.NewPCG(1, 1))
@@ -299,7 +301,7 @@ func (p *peers) round(ctx context.Context, scenario Scenario, process *peer.Proc
 		Duration: p.config.Duration, Rate: p.config.Rate, Statuses: []int{status}, Progress: p.config.Progress,
 	}
 	if scenario.TLS {
-		config.Address, config.TLS = process.Setup.Secure, &load.TLS{Resume: scenario.Resume}
+		config.Address, config.TLS = process.Setup.Secure, &load.TLS{Resume: scenario.Resume, IsClassic: p.config.IsClassic}
 	}
 	warm := config
 	warm.Duration = p.config.Warmup

@@ -83,9 +83,10 @@ func (d *dialer) keep(ctx context.Context, cancel context.CancelFunc) {
 	}
 }
 
-// next takes the next visit and waits until it is due; ok is false when there is none.
-func (d *dialer) next(ctx context.Context) (intended int64, ok bool) {
+// next takes the next visit, which is the nth, and waits until it is due; ok is false when there is none.
+func (d *dialer) next(ctx context.Context) (intended int64, nth uint64, ok bool) {
 	d.mu.Lock()
+	nth = d.n
 	var wait time.Duration
 	now := d.now()
 	if d.open() {
@@ -99,7 +100,7 @@ func (d *dialer) next(ctx context.Context) (intended int64, ok bool) {
 	}
 	d.mu.Unlock()
 	if !ok || wait <= 0 && ctx.Err() == nil {
-		return intended, ok
+		return intended, nth, ok
 	}
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
@@ -111,12 +112,12 @@ func (d *dialer) next(ctx context.Context) (intended int64, ok bool) {
 	defer d.mu.Unlock()
 	if now = d.now(); ctx.Err() == nil {
 		d.book.lag.Record(now - intended)
-		return intended, true
+		return intended, nth, true
 	}
 	if d.open() && intended <= now {
 		d.book.notBegun(intended, now)
 	}
-	return 0, false
+	return 0, 0, false
 }
 
 // wire is one goroutine's connection.
@@ -132,39 +133,32 @@ type wire struct {
 func (d *dialer) lane(ctx context.Context, n int) {
 	w := &wire{requests: newRequests(d.config, n), d: d, in: make([]byte, maxHead)}
 	if d.config.TLS != nil {
-		name, _, err := net.SplitHostPort(d.config.Host)
-		if err != nil {
-			name = d.config.Host
-		}
-		w.full = &tls.Config{
-			MinVersion: tls.VersionTLS13, CurvePreferences: []tls.CurveID{tls.X25519}, NextProtos: []string{"http/1.1"},
-			ServerName: name, InsecureSkipVerify: true, SessionTicketsDisabled: true,
-		}
+		w.full = d.config.TLS.config(d.config.Host)
 		w.resumed = w.full.Clone()
 		w.resumed.SessionTicketsDisabled = false
 		w.resumed.ClientSessionCache = tls.NewLRUClientSessionCache(1)
 	}
 	defer w.hangUp()
 	for {
-		intended, ok := d.next(ctx)
+		intended, nth, ok := d.next(ctx)
 		if !ok {
 			return
 		}
-		class, example := w.visit(ctx)
+		class, example := w.visit(ctx, nth)
 		d.mu.Lock()
 		now := d.now()
 		d.book.tick(now)
-		switch class {
-		case "":
+		switch {
+		case class == "":
 			d.book.visit(intended, now)
-		case failStatus, failLocation:
+		case isWrongAnswer(class):
 			d.book.since = 0
 			d.book.fail(intended, now, class, func() string { return example })
 		default:
 			d.book.fail(intended, now, class, func() string { return example })
 		}
 		d.mu.Unlock()
-		if class != "" && class != failStatus && class != failLocation {
+		if class != "" && !isWrongAnswer(class) {
 			w.hangUp()
 			select {
 			case <-time.After(resting):
@@ -183,15 +177,19 @@ func (w *wire) hangUp() {
 }
 
 // visit makes one visit and returns the class of failure, "" for none, and an example.
-func (w *wire) visit(ctx context.Context) (class, example string) {
+func (w *wire) visit(ctx context.Context, nth uint64) (class, example string) {
 	w.d.mu.Lock()
 	if w.d.book.since == 0 {
 		w.d.book.since = max(w.d.now(), 1)
 	}
 	w.d.mu.Unlock()
 	deadline := time.Now().Add(w.d.config.Timeout)
-	link, request := w.next(w.out[:0])
-	w.out = request
+	link := nth
+	if w.config.Replay != nil {
+		w.out = w.appendLogged(w.out[:0], nth)
+	} else {
+		link, w.out = w.next(w.out[:0])
+	}
 	kept := w.conn != nil
 	for {
 		if w.conn == nil {
@@ -247,7 +245,9 @@ func (w *wire) open(ctx context.Context, deadline time.Time) error {
 	w.conn = secure
 	w.d.mu.Lock()
 	w.d.book.handshakes++
-	if secure.ConnectionState().DidResume {
+	state := secure.ConnectionState()
+	w.d.book.keyExchange = state.CurveID.String()
+	if state.DidResume {
 		w.d.book.resumed++
 	}
 	w.d.mu.Unlock()

@@ -1,7 +1,7 @@
 // Package load is a load generator: it visits an address and measures the answers. It
 // must not know which server answers.
 //
-// An open loop begins visits at a constant rate, whether or not earlier ones have
+// An open loop begins visits at given times, whether or not earlier ones have
 // finished, and measures each visit's latency from when it should have begun: a server
 // that stalls for a second is charged with every visit of that second (no coordinated
 // omission; Gil Tene, "How NOT to Measure Latency"). A closed loop begins the next visit

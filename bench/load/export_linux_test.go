@@ -13,4 +13,4 @@ func (p *Presence) Idle(now int64)          { p.p.idle(now) }
 
 // Undisturbed reports whether no interruption of the thread affected a visit that should have begun
 // at intended and is answered now.
-func (p *Presence) Undisturbed(intended int64) bool { return p.p.undisturbed(intended) }
+func (p *Presence) Undisturbed(intended, now int64) bool { return p.p.undisturbed(intended, now) }

@@ -108,7 +108,7 @@ func (l *loop) answeredOn(i int32) {
 	l.tick(now)
 	if c.judged == "" {
 		l.visit(c.intended, now)
-		if l.open() && l.present.undisturbed(c.intended) {
+		if l.open() && l.present.undisturbed(c.intended, now) {
 			l.undisturbed(c.intended, now)
 		}
 	} else {

@@ -21,6 +21,7 @@ type presence struct {
 	// server busy for a while.
 	clear  int64
 	behind bool  // an interruption still has an effect
+	lost   int64 // the longest of the interruptions that last had an effect
 	wall   int64 // when processor time was last read,
 	cpu    int64 // its value then,
 	slept  int64 // and how long the thread has slept on purpose since
@@ -36,7 +37,11 @@ func (p *presence) look(now int64) {
 		return
 	}
 	cpu := p.clock()
-	if gap > off && now-p.wall-p.slept-(cpu-p.cpu) > off {
+	if lost := now - p.wall - p.slept - (cpu - p.cpu); gap > off && lost > off {
+		if !p.behind {
+			p.lost = 0
+		}
+		p.lost = max(p.lost, lost)
 		p.behind = true
 	}
 	p.wall, p.cpu, p.slept = now, cpu, 0
@@ -49,9 +54,14 @@ func (p *presence) idle(now int64) {
 	}
 }
 
-// undisturbed reports whether no interruption affected a visit that should have begun at
-// intended.
-func (p *presence) undisturbed(intended int64) bool { return !p.behind && intended >= p.clear }
+// aftermath is how many times its own length an interruption may delay a visit.
+const aftermath = 4
+
+// undisturbed reports whether no interruption explains the latency of a visit that should have begun at intended. The
+// generator is always interrupted at some time while a server is frozen, and that is not why its visits wait.
+func (p *presence) undisturbed(intended, now int64) bool {
+	return !p.behind && intended >= p.clear || now-intended > aftermath*p.lost
+}
 
 // sleep records a time that the thread slept on purpose.
 func (p *presence) sleep(from, until int64) {

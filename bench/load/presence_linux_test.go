@@ -18,7 +18,7 @@ func TestPresence(t *testing.T) {
 	p.Look(now)
 	expect := func(what string, intended int64, want bool) {
 		t.Helper()
-		if got := p.Undisturbed(intended); got != want {
+		if got := p.Undisturbed(intended, now); got != want {
 			t.Errorf("%s: a visit due at %d ns is undisturbed: %t", what, intended, got)
 		}
 	}
@@ -37,6 +37,7 @@ func TestPresence(t *testing.T) {
 	expect("kept off", before, false)
 	works(ms / 10)
 	expect("visits are still waiting", now, false)
+	expect("a server that was frozen long before", now-1000*ms, true)
 	p.Idle(now)
 	expect("a visit from before", before, false)
 	expect("a new one", now, true)

@@ -43,6 +43,8 @@ type recorder struct {
 	handshakes uint64
 	resumed    uint64
 	reconnects uint64
+
+	keyExchange string // of the last handshake
 }
 
 func newRecorder(begin, end, interval int64, out chan<- *piece, free <-chan *piece) *recorder {

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,7 @@ func Run(ctx context.Context, config Config) (*report.Round, error) {
 		return nil, err
 	}
 	workers := config.Workers
-	if config.TLS != nil || !loopSupported {
+	if !config.usesLoops() {
 		workers = 1 // each connection has a goroutine
 	}
 	pieces, free := make(chan *piece, 4*workers), make(chan *piece, 4*workers)
@@ -40,7 +41,7 @@ func Run(ctx context.Context, config Config) (*report.Round, error) {
 		schedules = append(schedules, s)
 		r := newRecorder(begin, end, int64(config.interval()), pieces, free)
 		recorders = append(recorders, r)
-		if config.TLS != nil || !loopSupported {
+		if !config.usesLoops() {
 			drivers = append(drivers, newDialer(&config, s, r))
 			continue
 		}
@@ -81,7 +82,7 @@ func Run(ctx context.Context, config Config) (*report.Round, error) {
 
 // roundOf summarizes a run.
 func roundOf(config Config, sum *collector, recorders []*recorder, elapsed time.Duration) *report.Round {
-	round := &report.Round{Target: config.Rate, Visits: sum.visits, Failed: sum.failed, Latency: sum.total.Latency(), Series: sum.series}
+	round := &report.Round{Target: config.meanRate(), Visits: sum.visits, Failed: sum.failed, Latency: sum.total.Latency(), Series: sum.series}
 	last, busy := int64(0), int64(0)
 	lag, clean := recorders[0].lag, recorders[0].clean // the others' are added
 	generator := &report.Generator{}
@@ -96,6 +97,7 @@ func roundOf(config Config, sum *collector, recorders []*recorder, elapsed time.
 		generator.Reconnects += r.reconnects
 		handshakes += r.handshakes
 		resumed += r.resumed
+		round.KeyExchange = cmp.Or(round.KeyExchange, r.keyExchange)
 		for _, e := range r.failures {
 			at := slices.IndexFunc(round.Errors, func(o report.Error) bool { return o.Class == e.Class })
 			switch {
@@ -153,7 +155,8 @@ func Doubts(round *report.Round) (doubts []string) {
 	if round.Target > 0 && round.Rate < .99*round.Target && round.Err() == nil {
 		doubts = append(doubts, "fewer visits per second were served than requested: the server was overloaded, or all connections were waiting (--connections)")
 	}
-	if g != nil && g.Lag > 1000 {
+	// A delay that is small beside the latencies does not explain them.
+	if g != nil && g.Lag > 1000 && g.Lag > round.Latency.P99/4 {
 		doubts = append(doubts, "the load generator began visits more than 1 ms late because it shares its core or cannot keep up; the latencies shown are too high")
 	}
 	return doubts

@@ -11,8 +11,8 @@ import (
 type schedule struct {
 	clock  time.Time // when the run began; set when all is ready
 	until  int64     // no visit begins at or after this time
-	period float64   // ns between an open loop's visits of this worker; 0: a closed loop
-	first  float64   // ns until the worker's first visit, so that workers alternate
+	// timeOf returns when the worker's nth visit of an open loop begins; nil: the loop is closed.
+	timeOf func(n uint64) float64
 	n      uint64    // visits begun
 	seen   uint64    // visits that late has reported
 	give   int64     // ns without an answer after which the run stops
@@ -20,16 +20,22 @@ type schedule struct {
 
 func newSchedule(config *Config, worker, workers int) *schedule {
 	s := &schedule{until: int64(config.Warmup + config.Duration), give: int64(config.Timeout)}
-	if config.Rate > 0 {
-		s.period = float64(workers) * 1e9 / config.Rate
-		s.first = float64(worker) * 1e9 / config.Rate
+	among := func(n uint64) float64 { return float64(n)*float64(workers) + float64(worker) } // Workers take turns.
+	switch rate := config.Rate; {
+	case config.Replay != nil:
+		s.timeOf = config.Replay.timeOf
+	case len(config.Stages) > 0:
+		stages := append(Stages{{config.Warmup, rate}}, config.Stages...)
+		s.timeOf = func(n uint64) float64 { return 1e9 * stages.at(rate, among(n)) }
+	case rate > 0:
+		s.timeOf = func(n uint64) float64 { return 1e9 * among(n) / rate }
 	}
 	return s
 }
 
 func (s *schedule) now() int64 { return int64(time.Since(s.clock)) }
 
-func (s *schedule) open() bool { return s.period > 0 }
+func (s *schedule) open() bool { return s.timeOf != nil }
 
 // due returns when the next visit of an open loop should begin; math.MaxInt64 when there
 // is none, and for a closed loop, whose visits begin as soon as they can.
@@ -42,11 +48,11 @@ func (s *schedule) due() int64 {
 
 // at returns when the nth visit should begin; math.MaxInt64 when there is none.
 func (s *schedule) at(n uint64) int64 {
-	at := int64(s.first + float64(n)*s.period)
-	if at >= s.until {
+	at := s.timeOf(n)
+	if at >= float64(s.until) {
 		return math.MaxInt64
 	}
-	return at
+	return int64(at)
 }
 
 // late calls note with the delay of each visit that has become due since the last call.

@@ -160,7 +160,8 @@ func (s *sweep) try(rate float64, confirms bool) (bool, *report.Round, error) {
 		step.Reason = worthless.Error()
 	case round.Latency.P99 >= limit:
 		step.Reason = fmt.Sprintf("p99 is %.0f µs", round.Latency.P99)
-	case round.Rate < .99*rate:
+	case float64(round.Visits+1) < .99*rate*config.withDefaults().Duration.Seconds():
+		// Visits are counted, since the last answer of a short step would lower its rate.
 		step.Reason = fmt.Sprintf("only %.0f per second were served", round.Rate)
 	default:
 		step.OK = true

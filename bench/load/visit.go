@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -22,13 +23,42 @@ type requests struct {
 
 func newRequests(config *Config, worker int) *requests {
 	random := rand.New(rand.NewPCG(config.Seed, uint64(worker)))
-	r := &requests{config: config, random: random, picker: newPicker(config.Links, random)}
+	r := &requests{config: config, random: random}
+	if config.Replay != nil {
+		return r
+	}
+	r.picker = newPicker(config.Links, random)
 	for _, agent := range config.Agents.Names() {
-		r.tails = append(r.tails, fmt.Appendf(nil, " HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s\r\n"+
-			"Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8\r\n"+
-			"Accept-Encoding: gzip, deflate\r\nAccept-Language: zh-CN,zh;q=0.9,en;q=0.8\r\n\r\n", config.Host, agent))
+		r.tails = append(r.tails, r.appendTail(nil, config.Host, "User-Agent: "+agent))
 	}
 	return r
+}
+
+var browserHeaders = []string{
+	"Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8",
+	"Accept-Encoding: gzip, deflate",
+	"Accept-Language: zh-CN,zh;q=0.9,en;q=0.8",
+}
+
+// appendTail appends all of a request that follows its target.
+func (r *requests) appendTail(dst []byte, host string, own ...string) []byte {
+	isReplaced := func(line string) bool {
+		return slices.ContainsFunc(r.config.Headers, func(given string) bool {
+			return strings.EqualFold(headerName(given), headerName(line))
+		})
+	}
+	lines := slices.DeleteFunc(slices.Concat([]string{"Host: " + host}, own, browserHeaders), isReplaced)
+	return fmt.Appendf(dst, " HTTP/1.1\r\n%s\r\n\r\n", strings.Join(append(lines, r.config.Headers...), "\r\n"))
+}
+
+func headerName(line string) string {
+	name, _, _ := strings.Cut(line, ":")
+	return name
+}
+
+// isWrongAnswer reports whether a class of failures is of visits that were answered.
+func isWrongAnswer(class string) bool {
+	return class == failStatus || class == failLocation || strings.HasPrefix(class, failDiffers)
 }
 
 // next draws a link and an agent and appends the request to dst.
@@ -41,6 +71,9 @@ func (r *requests) next(dst []byte) (link uint64, request []byte) {
 
 // judge returns the class of failure of an answer's head; "" when it is right.
 func (r *requests) judge(a *answer, link uint64) (class string) {
+	if r.config.Replay != nil {
+		return r.judgeLogged(a, link)
+	}
 	if !slices.Contains(r.config.Statuses, a.status) {
 		return failStatus
 	}
@@ -56,6 +89,9 @@ func (r *requests) judge(a *answer, link uint64) (class string) {
 
 // wrong describes an answer for which judge returned a class.
 func (r *requests) wrong(class string, a *answer, link uint64) string {
+	if r.config.Replay != nil {
+		return fmt.Sprintf("%q", r.config.Replay.visits[link].target)
+	}
 	path := r.config.Links.appendPath(nil, link)
 	if class == failLocation {
 		return fmt.Sprintf("%s redirects to %q, expected %q", path, a.location, r.config.Links.appendLocation(nil, link))

@@ -39,7 +39,7 @@ func ServeBare(ctx context.Context, args []string) error {
 		}
 		secure, err := tls.Listen("tcp", args[1], &tls.Config{
 			Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13,
-			CurvePreferences: []tls.CurveID{tls.X25519}, NextProtos: []string{"http/1.1"},
+			NextProtos: []string{"http/1.1"},
 		})
 		if err != nil {
 			return errors.Join(err, plain.Close())

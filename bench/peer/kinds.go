@@ -42,15 +42,17 @@ const nginxPasses = `if ($to != "") { return 302 $to; }
 
 // nginx is configured only for redirects. Smaller buffers, postpone_output 0 and no lingering
 // close were tried: it then answers a third fewer visits.
-func nginx() Server {
+func nginx(self string) Server {
 	return Server{
-		Name: "nginx", Passes: true, WayOut: "apt-get install nginx-light", find: inPath("nginx", "/usr/sbin/nginx"),
+		Name: "nginx", Passes: true, WayOut: "make deps; or apt-get install nginx-light", versionFlag: "-V",
+		// A distribution's may have an OpenSSL without the browsers' key exchange; make deps gets a current one.
+		find: inPath(filepath.Join(filepath.Dir(self), "../.tools/nginx/bin/nginx"), "nginx", "/usr/sbin/nginx"),
 		prepare: func(s Setup) ([]string, error) {
 			secure := ""
 			if s.Secure != "" {
 				secure = fmt.Sprintf(`listen %s ssl backlog=4096;
 		ssl_certificate %s; ssl_certificate_key %s;
-		ssl_protocols TLSv1.3; ssl_ecdh_curve X25519; ssl_session_tickets on; ssl_session_cache shared:s:16m;`, s.Secure, s.Chain, s.Key)
+		ssl_protocols TLSv1.3; ssl_session_tickets on; ssl_session_cache shared:s:16m;`, s.Secure, s.Chain, s.Key)
 			}
 			upstream, answer := "", `if ($to = "") { return 404; } return 302 $to;`
 			if s.Origin != "" {
@@ -86,11 +88,11 @@ http {
 // buffers and queues made no difference.
 func haproxy() Server {
 	return Server{
-		Name: "haproxy", WayOut: "apt-get install haproxy", find: inPath("haproxy", "/usr/sbin/haproxy"),
+		Name: "haproxy", versionFlag: "-vv", WayOut: "apt-get install haproxy", find: inPath("haproxy", "/usr/sbin/haproxy"),
 		prepare: func(s Setup) ([]string, error) {
 			secure := ""
 			if s.Secure != "" {
-				secure = fmt.Sprintf("bind %s ssl crt %s curves X25519 ssl-min-ver TLSv1.3 alpn http/1.1 backlog 4096", s.Secure, s.Cert)
+				secure = fmt.Sprintf("bind %s ssl crt %s ssl-min-ver TLSv1.3 alpn http/1.1 backlog 4096", s.Secure, s.Cert)
 			}
 			config := fmt.Sprintf(`global
   nbthread 1
@@ -118,7 +120,7 @@ frontend redirects
 
 func caddy() Server {
 	return Server{
-		Name: "caddy", WayOut: "apt-get install caddy", Most: 1000, find: inPath("caddy"),
+		Name: "caddy", versionFlag: "version", WayOut: "apt-get install caddy", Most: 1000, find: inPath("caddy"),
 		Note: "its map is searched linearly on every visit, so it has only 1,000 links, and all visits go to them",
 		prepare: func(s Setup) ([]string, error) {
 			secure := ""
@@ -126,7 +128,6 @@ func caddy() Server {
 				secure = fmt.Sprintf(`https://%s {
 	tls %s %s {
 		protocols tls1.3
-		curves x25519
 		alpn http/1.1
 	}
 	import redirects
@@ -206,7 +207,7 @@ func Uncounted(self string) Server {
 
 func suodi(self string) Server {
 	return Server{
-		Name: "suodi", Passes: true, WayOut: "make build",
+		Name: "suodi", versionFlag: "--version", Passes: true, WayOut: "make build",
 		find: func() (string, error) {
 			beside := filepath.Join(filepath.Dir(self), "suodi-edge")
 			if _, err := os.Stat(beside); !errors.Is(err, fs.ErrNotExist) {

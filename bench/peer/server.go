@@ -52,6 +52,8 @@ type Server struct {
 	WayOut string
 	// Note is a remark for reports.
 	Note string
+	// versionFlag makes its program print its version; "": it is this program.
+	versionFlag string
 	// supplier runs beside it, with the same links; nil: none.
 	supplier *Server
 	// find returns the program to run.
@@ -63,7 +65,7 @@ type Server struct {
 // All returns all servers, ours first. Self is the path of this program, which is also the
 // bare fasthttp handler.
 func All(self string) []Server {
-	return []Server{suodi(self), nginx(), haproxy(), caddy(), workerd(), suodiWorker(self), bare(self)}
+	return []Server{suodi(self), nginx(self), haproxy(), caddy(), workerd(), suodiWorker(self), bare(self)}
 }
 
 // Find returns the program of the server; an error when it is not installed.

@@ -23,7 +23,7 @@ var findWorkerd = inPath("workerd", "node_modules/.bin/workerd")
 
 func workerd() Server {
 	return Server{
-		Name: "workerd", WayOut: getWorkerd, find: findWorkerd,
+		Name: "workerd", versionFlag: "--version", WayOut: getWorkerd, find: findWorkerd,
 		prepare: func(s Setup) ([]string, error) {
 			args, err := s.writeWorkerd(`compatibilityDate = "2024-09-01",
     modules = [ ( name = "worker.js", esModule = embed "worker.js" ),
@@ -42,7 +42,7 @@ const (
 func suodiWorker(self string) Server {
 	module, supplier := filepath.Join(filepath.Dir(self), workerModule), suodi(self)
 	return Server{
-		Name: "suodi-worker", WayOut: "make worker; " + getWorkerd, supplier: &supplier,
+		Name: "suodi-worker", WayOut: "make worker; " + getWorkerd, supplier: &supplier, versionFlag: "--version",
 		Note: "the edge compiled to WebAssembly, in workerd; it fetches shards of links from an edge that is not measured",
 		find: func() (string, error) {
 			if _, err := os.Stat(module); err != nil {

@@ -20,10 +20,11 @@ const chance = .05
 type Difference struct {
 	Subject, Scenario string
 	Figure            string  // such as p99
-	A, B              float64 // medians over the rounds
+	A, B              float64 // as the reports show them
 	Low, High         float64 // bounds of the ratio B ÷ A, 95 % of bootstrap samples
 	Chance            float64 // p-value (Mann–Whitney)
-	Rounds            [2]int
+	Rounds            [2]int // or seconds, if there are too few
+	IsStall           bool   // a part of B is far worse than any of A
 	Verdict           Verdict
 }
 
@@ -42,22 +43,60 @@ const (
 // Ratio returns B ÷ A.
 func (d Difference) Ratio() float64 { return d.B / d.A }
 
-// figures are the compared figures; lower says that less is better.
-var figures = []struct {
-	name  string
-	of    func(Round) float64
-	lower bool
-}{
-	{"visits/s", func(r Round) float64 { return r.Rate }, false},
-	{"visits per CPU s", func(r Round) float64 {
-		if r.Server == nil {
-			return 0
+// figure is a compared one.
+type figure struct {
+	name string
+	of   func(Round) float64
+	// ofSecond returns it for a second of a round; nil: seconds do not have it.
+	ofSecond func(Interval) float64
+	lower    bool // less is better
+	isTail   bool // a stall shows in it
+}
+
+var figures = []figure{
+	{name: "visits/s", of: rateOf, ofSecond: func(i Interval) float64 { return float64(i.Visits) / i.Seconds }},
+	{name: "visits per CPU s", of: capacityOf},
+	{
+		name: "p50 µs", lower: true,
+		of: func(r Round) float64 { return r.Latency.P50 }, ofSecond: func(i Interval) float64 { return i.P50 },
+	},
+	{
+		name: "p99 µs", lower: true, isTail: true,
+		of: func(r Round) float64 { return r.Latency.P99 }, ofSecond: func(i Interval) float64 { return i.P99 },
+	},
+	{name: "p99.9 µs", lower: true, of: func(r Round) float64 { return r.Latency.P999 }},
+}
+
+// samples returns a subject's values of a figure, by round or else by second.
+func (f figure) samples(s Subject, isBySecond bool) []float64 {
+	values := columnOf(s.Rounds, f.of)
+	if isBySecond {
+		values = columnOf(s.seconds(), f.ofSecond)
+	}
+	return slices.DeleteFunc(values, func(v float64) bool { return !(v > 0) })
+}
+
+// whole returns a subject's figure as its report shows it.
+func (f figure) whole(s Subject) float64 {
+	if f.lower {
+		return f.of(Round{Latency: s.latency()})
+	}
+	return Median(f.samples(s, false))
+}
+
+// seconds returns the whole seconds of a subject's rounds. Their latencies are those of their worst intervals.
+func (s Subject) seconds() (seconds []Interval) {
+	const nearlyOne = .999
+	for _, round := range s.Rounds {
+		var second Interval
+		for _, interval := range round.Series {
+			second.add(interval)
+			if second.Seconds += interval.Seconds; second.Seconds >= nearlyOne {
+				seconds, second = append(seconds, second), Interval{}
+			}
 		}
-		return r.Server.Capacity
-	}, false},
-	{"p50 µs", func(r Round) float64 { return r.Latency.P50 }, true},
-	{"p99 µs", func(r Round) float64 { return r.Latency.P99 }, true},
-	{"p99.9 µs", func(r Round) float64 { return r.Latency.P999 }, true},
+	}
+	return seconds
 }
 
 // Compare compares b with a, and tests whether differences are significant. It compares only
@@ -78,31 +117,36 @@ func Compare(a, b *Report) ([]Difference, error) {
 }
 
 func compareSubjects(a, b Subject) (differences []Difference) {
-	for _, figure := range figures {
-		values := func(s Subject) (values []float64) {
-			for _, round := range s.Rounds {
-				if v := figure.of(round); v > 0 {
-					values = append(values, v)
-				}
-			}
-			return values
+	for _, f := range figures {
+		if len(f.samples(a, false))+len(f.samples(b, false)) > 0 {
+			differences = append(differences, f.compare(a, b))
 		}
-		va, vb := values(a), values(b)
-		if len(va)+len(vb) == 0 {
-			continue
-		}
-		d := Difference{
-			Subject: a.Name, Scenario: a.Scenario, Figure: figure.name, A: Median(va), B: Median(vb),
-			Rounds: [2]int{len(va), len(vb)}, Verdict: Nonsense, Chance: 1,
-		}
-		if len(va) > 0 && len(vb) > 0 {
-			d.Low, d.High = ratioInterval(va, vb)
-			d.Chance = mannWhitney(va, vb)
-			d.Verdict = verdict(d, figure.lower)
-		}
-		differences = append(differences, d)
 	}
 	return differences
+}
+
+// stall is how many times the worst second of one report the p99 of another must be to be worse beyond doubt. One bad
+// second or round among good ones has no rank that a test would notice.
+const stall = 3
+
+func (f figure) compare(a, b Subject) Difference {
+	hasSeconds := f.ofSecond != nil && len(a.seconds()) > 0 && len(b.seconds()) > 0
+	isBySecond := hasSeconds && min(len(a.Rounds), len(b.Rounds)) < enoughRounds
+	va, vb := f.samples(a, isBySecond), f.samples(b, isBySecond)
+	d := Difference{
+		Subject: a.Name, Scenario: a.Scenario, Figure: f.name, A: f.whole(a), B: f.whole(b),
+		Rounds: [2]int{len(va), len(vb)}, Verdict: Nonsense, Chance: 1,
+	}
+	if len(va) == 0 || len(vb) == 0 {
+		return d
+	}
+	d.Low, d.High = ratioInterval(va, vb)
+	d.Chance = mannWhitney(va, vb)
+	d.Verdict = verdict(d, f.lower)
+	if f.isTail && d.B > stall*slices.Max(append(f.samples(a, hasSeconds), d.A)) && d.Verdict != Worse {
+		d.Verdict, d.IsStall = Worse, true
+	}
+	return d
 }
 
 func verdict(d Difference, lower bool) Verdict {
@@ -111,7 +155,7 @@ func verdict(d Difference, lower bool) Verdict {
 		return TooFew
 	case d.Chance >= chance || d.Low <= 1 && d.High >= 1:
 		return Noise
-	case (d.B > d.A) == lower:
+	case (d.Low > 1) == lower:
 		return Worse
 	}
 	return Better
@@ -123,7 +167,7 @@ func WriteComparison(to io.Writer, a, b *Report, differences []Difference) error
 	if !a.Machine.Same(b.Machine) {
 		doubts = append(doubts, "The reports are from different machines or Go versions.")
 	}
-	if strings.Join(a.Command, " ") != strings.Join(b.Command, " ") {
+	if !slices.Equal(withoutOutputs(a.Command), withoutOutputs(b.Command)) {
 		doubts = append(doubts, fmt.Sprintf("The commands differ:\n  A: %s\n  B: %s", strings.Join(a.Command, " "), strings.Join(b.Command, " ")))
 	}
 	for _, side := range []struct {
@@ -156,6 +200,21 @@ func WriteComparison(to io.Writer, a, b *Report, differences []Difference) error
 	return err
 }
 
+// withoutOutputs returns a command without the flags that change nothing of what is measured.
+func withoutOutputs(command []string) (rest []string) {
+	for i := 0; i < len(command); i++ {
+		name, _, hasValue := strings.Cut(command[i], "=")
+		switch {
+		case name == "--json":
+		case !slices.Contains([]string{"--save", "--report", "--require", "--start"}, name):
+			rest = append(rest, command[i])
+		case !hasValue:
+			i++
+		}
+	}
+	return rest
+}
+
 // has reports whether the report has a subject to compare with s.
 func (r *Report) has(s Subject) bool {
 	return slices.ContainsFunc(r.Subjects, func(o Subject) bool { return o.Name == s.Name && o.Scenario == s.Scenario })
@@ -164,13 +223,17 @@ func (r *Report) has(s Subject) bool {
 // words describes the verdict.
 func (d Difference) words() string {
 	bounds := fmt.Sprintf("ratio %.3f to %.3f, happens by chance 1 time in %.0f", d.Low, d.High, 1/d.Chance)
+	if d.IsStall {
+		return fmt.Sprintf("worse: more than %d times the worst second or round of A, as after a stall", stall)
+	}
 	switch d.Verdict {
 	case Better, Worse:
 		return fmt.Sprintf("%s by %.1f%%, more than the noise (%s)", d.Verdict, 100*abs(d.Ratio()-1), bounds)
 	case Noise:
 		return fmt.Sprintf("no difference larger than the noise (%s)", bounds)
 	case TooFew:
-		return fmt.Sprintf("unknown: the reports have %d and %d rounds; each needs %d (--rounds)", d.Rounds[0], d.Rounds[1], enoughRounds)
+		return fmt.Sprintf("unknown: the reports have %d and %d values of it; each needs %d (--rounds)",
+			d.Rounds[0], d.Rounds[1], enoughRounds)
 	}
 	return "unknown: only one report has this figure"
 }

@@ -15,7 +15,7 @@ const Schema = "suodi-bench/1"
 // Report is one measurement.
 type Report struct {
 	Schema   string    `json:"schema"`
-	Kind     string    `json:"kind"` // the command: run, sweep, peers, churn, soak, cluster, table, classify, filter
+	Kind     string    `json:"kind"` // the command: run, sweep, replay, merge, peers, churn, soak, cluster, table, classify, filter
 	Started  time.Time `json:"started"`
 	Command  []string  `json:"command"` // the arguments of suodi-bench
 	Version  string    `json:"version"` // of suodi-bench
@@ -24,6 +24,7 @@ type Report struct {
 	Sweep    *Sweep    `json:"sweep,omitempty"`
 	Cluster  *Cluster  `json:"cluster,omitempty"`
 	Missing  []Missing `json:"missing,omitempty"`
+	Checks   []Check   `json:"checks,omitempty"` // of what was required
 	// Warnings are reasons why the figures may be unreliable.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -51,6 +52,8 @@ type Round struct {
 	// requested share.
 	Resumed  *float64 `json:"resumed,omitempty"`
 	ToResume float64  `json:"target_resumed,omitempty"`
+	// KeyExchange is the group that the server chose in TLS handshakes.
+	KeyExchange string `json:"key_exchange,omitempty"`
 	// Latency includes visits that timed out or could not be started, with the time until
 	// they failed.
 	Latency   Latency    `json:"latency"`

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Row summarizes a subject: medians over its rounds.
+// Row summarizes a subject: medians of its rounds' rates, and percentiles over all its visits.
 type Row struct {
 	Name, Scenario string
 	Rounds         int
@@ -20,6 +20,7 @@ type Row struct {
 	Busy           float64
 	Others, Stolen float64 // maximum over the rounds; NaN: unknown
 	Resumed        float64 // share of TLS handshakes; NaN: there were none
+	KeyExchange    string
 	// First is the name of the scenario's first subject. Ratio is that one's Rate
 	// divided by this one's: the median over the rounds, which took turns; Least and
 	// Most are its range. CapacityRatio is the same for Capacity. 0: unknown, or this
@@ -66,20 +67,17 @@ func (s Subject) row() Row {
 	column := func(value func(Round) float64) []float64 { return columnOf(s.Rounds, value) }
 	rates := column(rateOf)
 	row.Rate, row.Spread, row.Capacity = Median(rates), Spread(rates), Median(column(capacityOf))
-	row.P50 = Median(column(func(r Round) float64 { return r.Latency.P50 }))
-	row.P99 = Median(column(func(r Round) float64 { return r.Latency.P99 }))
-	row.P999 = Median(column(func(r Round) float64 { return r.Latency.P999 }))
+	all, calm := s.latency(), pool(s.undisturbed())
+	row.P50, row.P99, row.P999 = all.P50, all.P99, all.P999
+	row.Calm99, row.Calm999 = calm.P99, calm.P999
 	row.Resumed = Median(s.resumed())
-	if calm := s.undisturbed(); len(calm) > 0 {
-		row.Calm99 = Median(columnOf(calm, func(l Latency) float64 { return l.P99 }))
-		row.Calm999 = Median(columnOf(calm, func(l Latency) float64 { return l.P999 }))
-	}
 	row.Others, row.Stolen = math.NaN(), math.NaN()
 	for _, round := range s.Rounds {
 		if o := round.Others; o != nil {
 			row.Others, row.Stolen = most(row.Others, o.Programs), most(row.Stolen, o.Stolen)
 		}
 		row.Failed += round.Failed
+		row.KeyExchange = round.KeyExchange
 		row.Max = max(row.Max, round.Latency.Max)
 		if round.Generator != nil {
 			row.Busy = max(row.Busy, round.Generator.Busy)
@@ -102,8 +100,8 @@ const disagree = .1
 // Disagree reports whether the rounds differ too much for their median to be reliable.
 func (r Row) Disagree() bool { return r.Spread > disagree }
 
-func columnOf[T any](rows []T, value func(T) float64) []float64 {
-	values := make([]float64, len(rows))
+func columnOf[T, V any](rows []T, value func(T) V) []V {
+	values := make([]V, len(rows))
 	for i, row := range rows {
 		values[i] = value(row)
 	}
@@ -189,6 +187,8 @@ func columns(rows []Row, compared bool) []column {
 	}
 	seen := has(func(r Row) bool { return r.Capacity > 0 })
 	add(true, "rounds", func(r Row) string { return fmt.Sprint(r.Rounds) })
+	loaded := has(func(r Row) bool { return r.Busy > 0 })
+	add(loaded, "failed", func(r Row) string { return fmt.Sprint(r.Failed) })
 	add(true, "per second", func(r Row) string { return number(r.Rate) })
 	add(has(func(r Row) bool { return r.Rounds > 1 }), "±", func(r Row) string {
 		if r.Disagree() {
@@ -200,7 +200,7 @@ func columns(rows []Row, compared bool) []column {
 	add(compared, "least", func(r Row) string { return ratio(r.Least) })
 	add(compared, "most", func(r Row) string { return ratio(r.Most) })
 	add(seen, "per CPU second", func(r Row) string { return orDash(r.Capacity) })
-	add(seen && compared, against, func(r Row) string { return ratio(r.CapacityRatio) })
+	add(seen && compared, against+" by CPU", func(r Row) string { return ratio(r.CapacityRatio) })
 	for _, p := range []struct {
 		head string
 		of   func(Row) float64
@@ -214,10 +214,9 @@ func columns(rows []Row, compared bool) []column {
 	}
 	calm := has(func(r Row) bool { return r.Calm99 > 0 })
 	add(calm, "undisturbed p99 µs", func(r Row) string { return orDash(r.Calm99) })
-	add(calm, "p99.9 µs", func(r Row) string { return orDash(r.Calm999) })
-	loaded := has(func(r Row) bool { return r.Busy > 0 })
-	add(loaded, "failed", func(r Row) string { return fmt.Sprint(r.Failed) })
+	add(calm, "undisturbed p99.9 µs", func(r Row) string { return orDash(r.Calm999) })
 	add(has(func(r Row) bool { return r.Resumed > 0 }), "resumed", func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Resumed) })
+	add(has(func(r Row) bool { return r.KeyExchange != "" }), "key exchange", func(r Row) string { return r.KeyExchange })
 	add(loaded, "generator busy", func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Busy) })
 	watched := has(func(r Row) bool { return !math.IsNaN(r.Others) })
 	add(watched, "others' work", func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Others) })

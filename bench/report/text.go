@@ -46,6 +46,10 @@ func (r *Report) Notes() (notes []string) {
 
 // WriteText writes the report as text for a terminal.
 func (r *Report) WriteText(to io.Writer) error {
+	opening := append(r.Answer(), columnOf(r.Checks, Check.String)...)
+	if _, err := fmt.Fprintln(to, strings.Join(opening, "\n")); err != nil {
+		return err
+	}
 	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', tabwriter.AlignRight)
 	for _, rows := range r.scenarios() {
 		_ = w.Flush() // each scenario has columns of its own; the last Flush returns errors
@@ -115,11 +119,6 @@ func (s *Sweep) write(say func(string, ...any)) {
 		}
 		say("%12s a second: p99 %s µs, %s\n", number(step.Rate), number(step.P99), mark)
 	}
-	if s.Rate == 0 {
-		say("\nNo rate was found at which p99 stays under %s µs.\n", number(s.Limit))
-		return
-	}
-	say("\n%s visits per second is the highest rate at which p99 stays under %s µs.\n", number(s.Rate), number(s.Limit))
 }
 
 func ratio(r float64) string {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"math"
 	"os"
 	"strconv"
 	"time"
@@ -84,7 +83,7 @@ func (in invocation) churning(use string, config bench.ChurnConfig) (*cobra.Comm
 	return cmd, func(cmd *cobra.Command) {
 		flags := cmd.Flags()
 		flags.StringVar(&links, "links", "1M", "`number` of permanent links, such as 1M; in addition, a tenth as many are created and deleted")
-		flags.Float64Var(&config.Changes, "changes", 10_000, "link changes per second")
+		rateFlag(flags, &config.Changes, "changes", 10_000, "link changes per second")
 		flags.DurationVar(&config.Every, "every", 20*time.Millisecond, "interval between the feed's deltas")
 		flags.DurationVar(&config.MaxLag, "max-lag", time.Second, "limit for p99 of the time until changes take effect")
 		flags.StringVar(&rate, "rate", "half", "`visits` per second of the open loop; \"half\" means --share 0.5")
@@ -96,7 +95,7 @@ func (in invocation) churning(use string, config bench.ChurnConfig) (*cobra.Comm
 		flags.DurationVar(&config.Warmup, "warmup", 2*time.Second, "warm-up with load and changes before the measurement")
 		flags.DurationVar(&config.Duration, "duration", config.Duration, "duration of the measurement")
 		flags.DurationVar(&config.Sample, "sample", 0, "interval between samples of the edge's memory; 0: 1/360 of the duration, at least 1s")
-		flags.Float64Var(&config.Checks, "checks", 200, "`visits` per second to check against the feed")
+		rateFlag(flags, &config.Checks, "checks", 200, "`visits` per second to check against the feed")
 		flags.IntSliceVar(&cores, "cores", nil, "cores for the edge and the generator, such as 0,1; default: the first two; -1,-1: not pinned")
 		flags.StringVar(&config.Program, "program", "", "`FILE` of the edge; default: next to this program or in PATH")
 		flags.StringVar(&dir, "dir", "", "`FOLDER` for the edge's files; default: a temporary one")
@@ -115,8 +114,8 @@ func rateOrShare(cmd *cobra.Command, rate string, share *float64) (float64, erro
 	if cmd.Flags().Changed("share") {
 		return 0, fmt.Errorf("%w: use either --rate or --share, not both", errUsage)
 	}
-	n, err := strconv.ParseFloat(rate, 64)
-	if err != nil || !(n > 0) || math.IsInf(n, 0) {
+	n, err := load.ParseRate(rate)
+	if err != nil || n == 0 {
 		return 0, fmt.Errorf("%w: --rate %q: must be a number of visits per second, or \"half\"", errUsage, rate)
 	}
 	return n, nil

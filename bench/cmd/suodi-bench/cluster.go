@@ -62,7 +62,7 @@ a visit failed. Clients and nodes share the processors.`,
 	flags.DurationVar(&config.Gap, "gap", 90*time.Second, "longest wait for the leader to take a snapshot; negative: do not wait")
 	flags.BoolVar(&config.Etcd, "etcd", false, "import the same links into three etcd nodes, if etcd is installed")
 	flags.IntVar(&config.TakeOvers, "take-overs", 10, "`number` of times to replace the edge with a new process while it is visited; negative: skip this")
-	flags.Float64Var(&config.TakeOverRate, "visits", 1000, "`visits` per second to the edge during that time")
+	rateFlag(flags, &config.TakeOverRate, "visits", 1000, "`visits` per second to the edge during that time")
 	flags.DurationVar(&config.Alone, "alone", 10*time.Second, "duration of visits to the edge around a backup, and while all control nodes are down; if negative, no edge is started")
 	nodeFlags(flags, &config, &dir)
 	out.flags(flags)

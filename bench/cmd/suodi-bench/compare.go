@@ -20,7 +20,8 @@ func (in invocation) compare() *cobra.Command {
 		Long: `Compares the figures that two reports (made with --save) have in common. A difference
 is significant when a Mann–Whitney test of the rounds gives p < 0.05 and the bootstrap
 confidence interval of the ratio does not include 1.
-Each report needs at least four rounds.`,
+Reports with fewer than four rounds are compared by their seconds. Either way, a p99 that
+is three times that of the worst second before is worse: such is a stall.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 2 {
 				return fmt.Errorf("%w: exactly two reports are required; see `%s --help`", errUsage, cmd.CommandPath())
@@ -46,14 +47,24 @@ Each report needs at least four rounds.`,
 			if err := errors.Join(a.Err(), b.Err()); err != nil {
 				return fmt.Errorf("a report is invalid: %w", err)
 			}
-			for _, d := range differences {
-				if d.Verdict == report.Worse {
-					return fmt.Errorf("%w: %s, %s: %s", errWorse, d.Subject, d.Scenario, d.Figure)
-				}
-			}
-			return nil
+			return judge(differences)
 		},
 	}
-	cmd.Flags().BoolVar(&fail, "fail", false, "exit with status 1 when a figure is worse or a report is invalid")
+	cmd.Flags().BoolVar(&fail, "fail", false, "exit with status 1 when a figure is worse, or the reports are invalid or too short")
 	return cmd
+}
+
+// judge returns an error unless the second report is known to be no worse.
+func judge(differences []report.Difference) error {
+	isJudged := false
+	for _, d := range differences {
+		if d.Verdict == report.Worse {
+			return fmt.Errorf("%w: %s, %s: %s", errWorse, d.Subject, d.Scenario, d.Figure)
+		}
+		isJudged = isJudged || d.Verdict == report.Noise || d.Verdict == report.Better
+	}
+	if !isJudged {
+		return errors.New("the reports are too short to be compared; each needs four rounds or four seconds")
+	}
+	return nil
 }

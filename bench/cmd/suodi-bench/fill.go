@@ -39,7 +39,7 @@ Existing links are kept. The N links are always the same, and the Location of ea
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&config.API, "api", "http://127.0.0.1:7070", "`URL` of the control plane")
+	in.apiFlag(flags, &config.API)
 	addCA(flags, &ca)
 	flags.StringVar(&config.Token, "token", "", "API token; default: SUODI_TOKEN, else the contents of ./"+tokenFile)
 	flags.Uint64Var(&config.Links, "links", 10_000, "`number` of links")

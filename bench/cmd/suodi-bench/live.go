@@ -73,7 +73,12 @@ func (l *live) showWith(p load.Progress, more string) {
 	if p.Warming {
 		phase = " (warming up)"
 	}
-	figures := fmt.Sprintf("%.0f of %.0f s%s  %s/s  p50 %s  p99 %s  failed %d", p.Elapsed.Seconds(), p.Total.Seconds(), phase,
+	decimals := 0
+	if p.Total < 5*time.Second {
+		decimals = 1
+	}
+	elapsed := fmt.Sprintf("%.*f of %.*f s", decimals, p.Elapsed.Seconds(), decimals, p.Total.Seconds())
+	figures := fmt.Sprintf("%s%s  %s/s  p50 %s  p99 %s  failed %d", elapsed, phase,
 		thousands(p.Rate), micros(p.P50), micros(p.P99), p.Failed) + more
 	if !l.terminal {
 		if time.Since(l.said) >= max(liveEvery, p.Total/120) {

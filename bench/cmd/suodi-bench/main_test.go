@@ -137,7 +137,7 @@ func TestClusterFailsLoudly(t *testing.T) {
 		{2, "no links to visit", []string{"run", broken.URL}},
 		{2, "one of --links, --links-file and a path", []string{"run", broken.URL + "/a", "--links", "3"}},
 		{2, "must be http://", []string{"run", "localhost:8080"}},
-		{2, "exactly one URL is required", []string{"run"}},
+		{2, "a URL is required", []string{"run"}},
 		{2, "--resume requires an https URL", []string{"run", broken.URL + "/a", "--resume", "0.5"}},
 		{2, "popularity", []string{"run", broken.URL + "/a", "--popularity", "pareto"}},
 		{1, "missing", []string{"run", broken.URL, "--links-file", missing}},

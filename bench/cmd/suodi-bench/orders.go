@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,7 +22,7 @@ shops and browsers do, some of them twice. Then it reports all orders again in a
 It fails if a node does not count each accepted order exactly once, or if an order is
 refused without saying when to report it again. Clients and nodes share the processors.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			n, err := count(rate)
+			n, err := count(strings.TrimSuffix(rate, "/s"))
 			if err != nil {
 				return fmt.Errorf("%w: --rate: must be a number such as 10k, not %q", errUsage, rate)
 			}

@@ -1,12 +1,13 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net"
-	"net/url"
-	"os"
+	"math"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,182 +18,145 @@ import (
 	"suodi/control/lib/buildinfo"
 )
 
-// visits are the flags that describe visits.
-type visits struct {
-	url         string
-	host        string
-	connections int
-	fresh       bool
-	resume      float64
-	warmup      time.Duration
-	timeout     time.Duration
-	workers     int
-	links       uint64
-	linksFile   string
-	location    string
-	popularity  string
-	agents      string
-	statuses    []int
-	seed        uint64
-}
-
-func (v *visits) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&v.host, "host", "", "`NAME` for the Host header and TLS; default: the host in the URL")
-	flags.IntVar(&v.connections, "connections", 64, "maximum `number` of connections at a time")
-	flags.BoolVar(&v.fresh, "fresh", false, "open a connection for every visit, as most visitors do")
-	flags.Float64Var(&v.resume, "resume", 0, "`SHARE` (0 to 1) of new TLS connections that resume a session")
-	flags.DurationVar(&v.warmup, "warmup", 2*time.Second, "warm-up before the measurement")
-	flags.DurationVar(&v.timeout, "timeout", 5*time.Second, "time limit for one visit; a run also stops after this long without any response")
-	flags.IntVar(&v.workers, "workers", 1, "`number` of threads that make visits, one core each; ignored with TLS")
-	flags.Uint64Var(&v.links, "links", 0, "visit `N` links that `suodi-bench fill` created")
-	flags.StringVar(&v.linksFile, "links-file", "", "visit the links in `FILE`: path, weight, prefix of the Location, separated by tabs")
-	flags.StringVar(&v.location, "location", "", "`PREFIX` of every Location (with --links, up to the slug); default: not checked")
-	flags.StringVar(&v.popularity, "popularity", "zipf", "distribution of visits over links: uniform, zipf or zipf:EXPONENT")
-	flags.StringVar(&v.agents, "agents", "", "user agents from `FILE`: weight, tab, agent; default: a mix for links shared in Chinese apps")
-	flags.IntSliceVar(&v.statuses, "expect", []int{301, 302, 303, 307, 308}, "accepted statuses")
-	flags.Uint64Var(&v.seed, "seed", 1, "`number` to seed the random choice of links and agents")
-}
-
-// config turns the flags into a configuration.
-func (v *visits) config() (load.Config, error) {
-	config := load.Config{
-		Host: v.host, Connections: v.connections, Fresh: v.fresh, Warmup: v.warmup, Timeout: v.timeout,
-		Workers: v.workers, Statuses: v.statuses, Seed: v.seed,
-	}
-	u, err := url.Parse(v.url)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return config, fmt.Errorf("%w: URL %q: must be http://host:port/path or https://…", errUsage, v.url)
-	}
-	port := u.Port()
-	if port == "" {
-		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	}
-	config.Address = net.JoinHostPort(u.Hostname(), port)
-	if config.Host == "" {
-		config.Host = u.Host
-	}
-	if u.Scheme == "https" {
-		config.TLS = &load.TLS{Resume: v.resume}
-	} else if v.resume > 0 {
-		return config, fmt.Errorf("%w: --resume requires an https URL", errUsage)
-	}
-	if config.Links, err = v.pickLinks(u); err != nil {
-		return config, err
-	}
-	if v.agents != "" {
-		if config.Agents, err = readFile(v.agents, load.ReadAgents); err != nil {
-			return config, err
-		}
-	}
-	return config, nil
-}
-
-// pickLinks returns the links to visit.
-func (v *visits) pickLinks(u *url.URL) (*load.Links, error) {
-	popularity, err := load.ParsePopularity(v.popularity)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errUsage, err)
-	}
-	given := 0
-	for _, is := range []bool{v.links > 0, v.linksFile != "", u.Path != "" && u.Path != "/"} {
-		if is {
-			given++
-		}
-	}
-	switch {
-	case given > 1:
-		return nil, fmt.Errorf("%w: use only one of --links, --links-file and a path in the URL", errUsage)
-	case v.links > 0:
-		return load.MadeLinks(v.links, v.location, popularity)
-	case v.linksFile != "":
-		return readFile(v.linksFile, func(r io.Reader) (*load.Links, error) { return load.ReadLinks(r, popularity) })
-	case given == 0:
-		return nil, fmt.Errorf("%w: no links to visit; add a path to the URL, or set --links or --links-file", errUsage)
-	}
-	return load.OneLink(u.RequestURI(), v.location)
-}
-
-// readFile reads a file with read.
-func readFile[T any](name string, read func(io.Reader) (T, error)) (T, error) {
-	var none T
-	f, err := os.Open(name)
-	if err != nil {
-		return none, err
-	}
-	value, err := read(f)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return none, fmt.Errorf("%s: %w", name, err)
-	}
-	return value, nil
-}
-
-func (in invocation) run() *cobra.Command {
-	var v visits
-	var out output
-	var rate float64
-	var duration time.Duration
-	var rounds int
-	cmd := &cobra.Command{
-		Use:   "run URL",
-		Short: "Load-test an address and report the results",
-		Long: `Visits an address and reports rate, latencies and errors.
+const runHelp = `Visits an address and reports rate, latencies and errors. Several addresses each get
+the whole load, at the same time.
 
 With --rate, the loop is open: visits begin at that rate, whether or not earlier ones
 have finished, and latencies are measured from when a visit should have begun. Without --rate,
 the loop is closed: each connection makes its next visit when the last one has
-finished.
+finished.`
 
-In practice, most visits to short links open a new TLS connection, and half of these
-resume a session. To simulate this:
+const runExamples = `  # Guard a pipeline: the exit status is 1 unless both hold.
+  suodi-bench run http://127.0.0.1:8080 --links 10000 --rate 2k --require 'p99<50ms' --require failed=0
 
-  suodi-bench run https://go.example/ --fresh --resume 0.5 --rate 1000 --links 100000`,
-		Args: oneArgument("URL"),
+  # Real visits: each opens a new TLS connection, and half of these resume a session.
+  suodi-bench run https://go.example --links 10000 --fresh --resume 0.5 --rate 1k
+
+  # A flash sale: up to 2,000 per second in 30 s, a jump to 20,000 for 10 s, and down again.
+  suodi-bench run http://127.0.0.1:8080/sale --stages 30s:2k,0s:20k,10s:20k,20s:0`
+
+func (in invocation) run() *cobra.Command {
+	var v visits
+	var out output
+	var t timing
+	cmd := &cobra.Command{
+		Use: "run URL...", Short: "Load-test an address and report the results", Long: runHelp, Example: runExamples,
+		Args: arguments(1, math.MaxInt, "a URL is required"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v.url = args[0]
-			config, err := v.config()
-			if err != nil {
-				return err
+			if len(t.stages) > 0 && cmd.Flags().Changed("duration") {
+				return fmt.Errorf("%w: --stages have their own durations; leave --duration out", errUsage)
 			}
-			config.Rate, config.Duration = rate, duration
-			view := newLive(in.stderr)
-			config.Progress = view.show
-			r := report.New("run", in.args, buildinfo.Version())
-			subject := report.Subject{Name: config.Address, Scenario: config.Scenario()}
-			for n := range rounds {
-				view.begin("round %d of %d", n+1, rounds)
-				config.Seed = v.seed + uint64(n)
-				round, err := load.Run(cmd.Context(), config)
-				view.clear()
+			var configs []load.Config
+			for _, address := range args {
+				config, err := v.config(address)
 				if err != nil {
 					return err
 				}
-				subject.Rounds = append(subject.Rounds, *round)
-				for _, doubt := range load.Doubts(round) {
-					r.Warn(doubt)
-				}
-				if round.Stopped != "" {
-					break
-				}
+				config.Rate, config.Duration, config.Stages = t.rate, t.duration, t.stages
+				configs = append(configs, config)
 			}
-			r.Subjects = append(r.Subjects, subject)
+			r := report.New("run", in.args, buildinfo.Version())
+			if err := in.runRounds(cmd.Context(), configs, t, r); err != nil {
+				return err
+			}
+			if v.links > 0 && hasNotFound(r) {
+				r.Warn(fmt.Sprintf("some links do not exist; `suodi-bench fill --links %d` creates them", v.links))
+			}
 			return out.write(in, r)
 		},
 	}
 	flags := cmd.Flags()
-	flags.Float64Var(&rate, "rate", 0, "visits per second of an open loop; 0: a closed loop")
-	flags.DurationVar(&duration, "duration", 10*time.Second, "duration of a round")
-	flags.IntVar(&rounds, "rounds", 1, "`number` of rounds; compare needs four")
+	t.flags(flags)
 	v.flags(flags)
 	out.flags(flags)
 	return cmd
 }
 
-// oneArgument rejects a command line without exactly one argument.
-func oneArgument(name string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) != 1 {
-			return fmt.Errorf("%w: exactly one %s is required; see `%s --help`", errUsage, name, cmd.CommandPath())
+// timing are the flags that say when visits are made.
+type timing struct {
+	rate     float64
+	stages   load.Stages
+	duration time.Duration
+	rounds   int
+	start    time.Time // zero: at once
+}
+
+func (t *timing) flags(flags *pflag.FlagSet) {
+	rateFlag(flags, &t.rate, "rate", 0, "visits per second of an open loop, such as 20k; default: a closed loop")
+	flags.Func("stages", "`DURATION:RATE,...`: in each duration, the rate goes evenly to the next, beginning at --rate",
+		func(text string) (err error) {
+			t.stages, err = load.ParseStages(text)
+			return err
+		})
+	flags.DurationVarP(&t.duration, "duration", "d", 10*time.Second, "duration of a round")
+	flags.IntVar(&t.rounds, "rounds", 1, "`number` of rounds")
+	t.startFlag(flags)
+}
+
+func (t *timing) startFlag(flags *pflag.FlagSet) {
+	const usage = "begin at a `TIME` such as 2026-12-24T18:00:00Z, or with 1m at the next full minute"
+	flags.Func("start", usage, func(text string) (err error) {
+		t.start, err = parseStart(text, time.Now())
+		return err
+	})
+}
+
+// runRounds puts loads on their servers, all at the same time, and adds a subject for each to a report.
+func (in invocation) runRounds(ctx context.Context, configs []load.Config, t timing, r *report.Report) error {
+	view := newLive(in.stderr)
+	defer view.clear()
+	if !t.start.IsZero() {
+		view.note("waiting until " + t.start.Format(time.RFC3339))
+		select {
+		case <-time.After(time.Until(t.start)):
+		case <-ctx.Done():
+			return ctx.Err()
 		}
-		return nil
 	}
+	configs[0].Progress = view.show
+	for _, config := range configs {
+		r.Subjects = append(r.Subjects, report.Subject{Name: config.Address, Scenario: config.Scenario()})
+		warnOfUnchecked(r, config)
+	}
+	isStopped := false
+	for n := 0; n < t.rounds && !isStopped; n++ {
+		view.begin("round %d of %d", n+1, t.rounds)
+		rounds, err := runTogether(ctx, configs, uint64(n))
+		if err != nil {
+			return err
+		}
+		for i, round := range rounds {
+			r.Subjects[i].Rounds = append(r.Subjects[i].Rounds, *round)
+			for _, doubt := range load.Doubts(round) {
+				r.Warn(doubt)
+			}
+			isStopped = isStopped || round.Stopped != ""
+		}
+	}
+	return nil
+}
+
+// runTogether runs the nth round of some loads.
+func runTogether(ctx context.Context, configs []load.Config, n uint64) ([]*report.Round, error) {
+	rounds, errs := make([]*report.Round, len(configs)), make([]error, len(configs))
+	var running sync.WaitGroup
+	for i, config := range configs {
+		config.Seed += n
+		running.Go(func() { rounds[i], errs[i] = load.Run(ctx, config) })
+	}
+	running.Wait()
+	return rounds, errors.Join(errs...)
+}
+
+func warnOfUnchecked(r *report.Report, config load.Config) {
+	if config.TLS != nil && !config.TLS.Verifies {
+		r.Warn("certificates were not checked, so browsers may refuse what worked here; --verify checks them")
+	}
+}
+
+func hasNotFound(r *report.Report) bool {
+	isNotFound := func(e report.Error) bool { return strings.HasSuffix(e.Example, "status 404") }
+	return slices.ContainsFunc(r.Subjects, func(s report.Subject) bool {
+		return len(s.Rounds) > 0 && slices.ContainsFunc(s.Rounds[0].Errors, isNotFound)
+	})
 }

@@ -64,7 +64,7 @@ for a long time. Half of the capacity is kept in reserve, so that responses stay
 		},
 	}
 	flags := cmd.Flags()
-	flags.Float64Var(&visits, "visits", 0, "visits per `second` at peak times")
+	rateFlag(flags, &visits, "visits", 0, "visits per `second` at peak times")
 	flags.Float64Var(&fresh, "new-tls", .5, "`SHARE` of visits with a new TLS session instead of a resumed one")
 	flags.Uint64Var(&config.Links, "links", 1_000_000, "`number` of links on the edge")
 	flags.DurationVar(&config.Duration, "duration", 5*time.Second, "duration of each of the eight rounds")

@@ -59,7 +59,7 @@ links. The exit status is 1 if a response does not match a link's rules.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&config.API, "api", "http://127.0.0.1:7070", "`URL` of the control plane")
+	in.apiFlag(flags, &config.API)
 	addCA(flags, &ca)
 	flags.StringVar(&config.Edge, "edge", "http://127.0.0.1:8080", "`URL` of the edge")
 	flags.StringVar(&config.Token, "token", "", "API token; default: SUODI_TOKEN, else the contents of ./"+tokenFile)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,10 +22,9 @@ func (in invocation) sweep() *cobra.Command {
 		Long: `Visits an address in open loops at increasing rates until the 99th percentile of
 latencies reaches the limit, narrows the rate down, and confirms the result several
 times: at the reported rate, p99 stayed under the limit every time.`,
-		Args: oneArgument("URL"),
+		Args: arguments(1, 1, "exactly one URL is required"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			v.url = args[0]
-			if config.Load, err = v.config(); err != nil {
+			if config.Load, err = v.config(args[0]); err != nil {
 				return err
 			}
 			config.Load.Duration = duration
@@ -44,7 +44,10 @@ times: at the reported rate, p99 stayed under the limit every time.`,
 			}
 			r := report.New("sweep", in.args, buildinfo.Version())
 			r.Sweep = sweep
-			r.Subjects = []report.Subject{{Name: config.Load.Address, Scenario: config.Load.Scenario() + ", at the highest rate", Rounds: rounds}}
+			// Reports of sweeps are compared by their scenario, which therefore has no rate.
+			scenario := strings.Replace(config.Load.Scenario(), "closed loop", "open loop", 1) + ", at the highest rate"
+			r.Subjects = []report.Subject{{Name: config.Load.Address, Scenario: scenario, Rounds: rounds}}
+			warnOfUnchecked(r, config.Load)
 			for i := range rounds {
 				for _, doubt := range load.Doubts(&rounds[i]) {
 					r.Warn(doubt)
@@ -55,11 +58,11 @@ times: at the reported rate, p99 stayed under the limit every time.`,
 	}
 	flags := cmd.Flags()
 	flags.DurationVar(&config.Limit, "limit", time.Millisecond, "p99 must stay under this `duration`")
-	flags.Float64Var(&config.From, "from", 1000, "the first rate, in visits per second")
-	flags.Float64Var(&config.Most, "most", 1_000_000, "the highest rate to try")
+	rateFlag(flags, &config.From, "from", 1000, "the first rate, in visits per second")
+	rateFlag(flags, &config.Most, "most", 1_000_000, "the highest rate to try")
 	flags.Float64Var(&config.Precise, "precision", .03, "precision of the result, as a `SHARE` of the rate")
 	flags.IntVar(&config.Confirm, "confirm", 3, "`number` of additional runs that must confirm the rate")
-	flags.DurationVar(&duration, "duration", 5*time.Second, "duration of each step")
+	flags.DurationVarP(&duration, "duration", "d", 5*time.Second, "duration of each step")
 	v.flags(flags)
 	out.flags(flags)
 	return cmd
