@@ -301,7 +301,10 @@ func (p *peers) round(ctx context.Context, scenario Scenario, process *peer.Proc
 		Duration: p.config.Duration, Rate: p.config.Rate, Statuses: []int{status}, Progress: p.config.Progress,
 	}
 	if scenario.TLS {
-		config.Address, config.TLS = process.Setup.Secure, &load.TLS{Resume: scenario.Resume, IsClassic: p.config.IsClassic}
+		config.Address, config.TLS = process.Setup.Secure, &load.TLS{
+			Resume:    scenario.Resume,
+			IsClassic: p.config.IsClassic,
+		}
 	}
 	warm := config
 	warm.Duration = p.config.Warmup

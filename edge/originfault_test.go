@@ -102,6 +102,16 @@ const (
 // Requests with and without a body take different ways to an origin.
 var bothMethods = map[string]string{"GET": "", "POST": "a=b"}
 
+// writeHugeHead reports whether 100 MB of headers were read.
+func writeHugeHead(conn net.Conn) bool {
+	megabyte := strings.Repeat("X: "+strings.Repeat("x", 1019)+"\r\n", 1024)
+	isOpen := write(conn, headOK)
+	for i := 0; i < 100 && isOpen; i++ {
+		isOpen = write(conn, megabyte)
+	}
+	return isOpen
+}
+
 func TestClusterBadOriginGives502(t *testing.T) {
 	answers := map[string]string{
 		"/nothing":     "",
@@ -122,12 +132,7 @@ func TestClusterBadOriginGives502(t *testing.T) {
 			write(conn, answers[request.URL.Path])
 			return false
 		}
-		megabyte := strings.Repeat("X: "+strings.Repeat("x", 1019)+"\r\n", 1024)
-		isOpen := write(conn, headOK)
-		for i := 0; i < 100 && isOpen; i++ {
-			isOpen = write(conn, megabyte)
-		}
-		if isOpen {
+		if writeHugeHead(conn) {
 			wholeHeads.Add(1)
 		}
 		return false

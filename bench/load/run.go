@@ -82,7 +82,13 @@ func Run(ctx context.Context, config Config) (*report.Round, error) {
 
 // roundOf summarizes a run.
 func roundOf(config Config, sum *collector, recorders []*recorder, elapsed time.Duration) *report.Round {
-	round := &report.Round{Target: config.meanRate(), Visits: sum.visits, Failed: sum.failed, Latency: sum.total.Latency(), Series: sum.series}
+	round := &report.Round{
+		Target:  config.meanRate(),
+		Visits:  sum.visits,
+		Failed:  sum.failed,
+		Latency: sum.total.Latency(),
+		Series:  sum.series,
+	}
 	last, busy := int64(0), int64(0)
 	lag, clean := recorders[0].lag, recorders[0].clean // the others' are added
 	generator := &report.Generator{}

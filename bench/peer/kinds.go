@@ -88,7 +88,10 @@ http {
 // buffers and queues made no difference.
 func haproxy() Server {
 	return Server{
-		Name: "haproxy", versionFlag: "-vv", WayOut: "apt-get install haproxy", find: inPath("haproxy", "/usr/sbin/haproxy"),
+		Name:        "haproxy",
+		versionFlag: "-vv",
+		WayOut:      "apt-get install haproxy",
+		find:        inPath("haproxy", "/usr/sbin/haproxy"),
 		prepare: func(s Setup) ([]string, error) {
 			secure := ""
 			if s.Secure != "" {

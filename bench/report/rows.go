@@ -215,8 +215,16 @@ func columns(rows []Row, compared bool) []column {
 	calm := has(func(r Row) bool { return r.Calm99 > 0 })
 	add(calm, "undisturbed p99 µs", func(r Row) string { return orDash(r.Calm99) })
 	add(calm, "undisturbed p99.9 µs", func(r Row) string { return orDash(r.Calm999) })
-	add(has(func(r Row) bool { return r.Resumed > 0 }), "resumed", func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Resumed) })
-	add(has(func(r Row) bool { return r.KeyExchange != "" }), "key exchange", func(r Row) string { return r.KeyExchange })
+	add(
+		has(func(r Row) bool { return r.Resumed > 0 }),
+		"resumed",
+		func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Resumed) },
+	)
+	add(
+		has(func(r Row) bool { return r.KeyExchange != "" }),
+		"key exchange",
+		func(r Row) string { return r.KeyExchange },
+	)
 	add(loaded, "generator busy", func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Busy) })
 	watched := has(func(r Row) bool { return !math.IsNaN(r.Others) })
 	add(watched, "others' work", func(r Row) string { return fmt.Sprintf("%.0f%%", 100*r.Others) })

@@ -158,7 +158,9 @@ func TestRequiredVersion(t *testing.T) {
 		t.Errorf("a platform with nine tokens needs version %d; want 4", needs)
 	}
 	for _, site := range []*statepb.Domain{{Origin: &feedpb.Origin{}}, {Headers: []*feedpb.Header{{}}}} {
-		if needs := state.RequiredVersion(&statepb.Command{Operations: []*statepb.Operation{domainOf(site)}}); needs != 8 {
+		if needs := state.RequiredVersion(
+			&statepb.Command{Operations: []*statepb.Operation{domainOf(site)}},
+		); needs != 8 {
 			t.Errorf("the domain %v needs version %d; want 8", site, needs)
 		}
 	}

@@ -255,5 +255,8 @@ func TestFoldingKeepsSlugsShort(t *testing.T) {
 // A link whose record for an alias would be malformed is refused before anything is written.
 func TestAliasOfMalformedLink(t *testing.T) {
 	c := seeded(t)
-	c.refused(createLink(aliased(strings.Repeat("a", link.MaxAddress+1), "https://example.org/", "b")), statepb.Refusal_REFUSAL_MALFORMED)
+	c.refused(
+		createLink(aliased(strings.Repeat("a", link.MaxAddress+1), "https://example.org/", "b")),
+		statepb.Refusal_REFUSAL_MALFORMED,
+	)
 }

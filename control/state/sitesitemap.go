@@ -8,8 +8,12 @@ import (
 	"suodi/raftstore"
 )
 
-// MaxSitemapParts is how many parts a sitemap may have, and MaxSitemapPart the size of each in bytes.
-const MaxSitemapParts, MaxSitemapPart = 256, 512 << 10
+const (
+	// MaxSitemapParts is how many parts a sitemap may have.
+	MaxSitemapParts = 256
+	// MaxSitemapPart is the size of each in bytes.
+	MaxSitemapPart = 512 << 10
+)
 
 func sitemapParts(domain string, id uint64) []byte {
 	return binary.BigEndian.AppendUint64(siteKey(domain, siteSitemapParts), id)

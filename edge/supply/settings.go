@@ -272,5 +272,11 @@ func (m *settingsMaker) finish(made *workerpb.Settings, withheld map[string]bool
 	for _, domain := range made.GetDomains() {
 		answered[domain.GetName()] = !domain.GetHandedOn()
 	}
-	return &settings{encoded: encoded, hash: hash[:], answered: answered, withheld: withheld, basis: made.GetBasis()}, nil
+	return &settings{
+		encoded:  encoded,
+		hash:     hash[:],
+		answered: answered,
+		withheld: withheld,
+		basis:    made.GetBasis(),
+	}, nil
 }

@@ -30,7 +30,8 @@ func (w *Worker) Rehearse() error {
 		Destination: "https://" + rehearsedDomain + ".example/", Guard: link.Platforms(guard),
 	})
 	domain := &workerpb.Domain{Name: rehearsedDomain, Settings: &feedpb.Domain{Name: rehearsedDomain, Default: true}}
-	settings, settingsErr := proto.Marshal(&workerpb.Settings{Domains: []*workerpb.Domain{domain}, Platforms: w.shipped})
+	domains := []*workerpb.Domain{domain}
+	settings, settingsErr := proto.Marshal(&workerpb.Settings{Domains: domains, Platforms: w.shipped})
 	changes, changesErr := message.Seal(nil, &workerpb.Changes{Revision: &feedpb.Revision{}, Settings: settings})
 	shard, shardErr := message.Seal(nil, &workerpb.Shard{
 		Of:    &workerpb.ShardRequest{Domain: rehearsedDomain},

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -43,7 +42,7 @@ var errNewer = errors.New("they have something that this version does not know; 
 func (w *Worker) install(encoded []byte) {
 	w.hosts = hosts{}
 	if err := w.tryInstall(encoded); err != nil {
-		slog.Error("cannot apply the settings, handing on all visits", "error", err)
+		w.logger.Error("cannot apply the settings, handing on all visits", "error", err)
 	}
 }
 

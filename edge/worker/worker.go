@@ -3,6 +3,7 @@ package worker
 import (
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"runtime"
 	"strings"
 
@@ -55,6 +56,7 @@ func Prepare() (*Prepared, error) {
 // Worker answers one visit at a time. The bytes that its methods return are valid until the next call.
 type Worker struct {
 	*Prepared
+	logger     *slog.Logger
 	classifier *visit.Classifier
 	answerer   *answer.Answerer
 	settings   answer.Settings
@@ -76,7 +78,7 @@ func New(prepared *Prepared) (*Worker, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Worker{Prepared: prepared, classifier: classifier}
+	w := &Worker{Prepared: prepared, classifier: classifier, logger: slog.Default()}
 	w.shards = newShards(&w.follower.clock)
 	w.answerer = answer.New(answer.Config{
 		Links:      w.shards,

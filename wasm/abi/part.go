@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	// MaxPatterns is how many patterns templates can name, and MaxSitePatterns the same in a filter that sees all
-	// paths, where a rule may take groups from the path and from the query.
-	MaxPatterns     = 10
+	// MaxPatterns is how many patterns templates can name.
+	MaxPatterns = 10
+	// MaxSitePatterns is the same in a filter that sees all paths, where a rule may take groups from the path and from
+	// the query.
 	MaxSitePatterns = 10_000
 	// maxPattern is the size of one, in steps of its program, about: it runs outside of the filter's fuel.
 	maxPattern = 2000

@@ -38,7 +38,13 @@ func (o *output) write(in invocation, r *report.Report) error {
 	if o.json {
 		write = r.WriteJSON
 	}
-	return errors.Join(write(in.stdout), writeFile(o.save, r.WriteJSON), writeFile(o.page, r.WriteHTML), r.Err(), missed)
+	return errors.Join(
+		write(in.stdout),
+		writeFile(o.save, r.WriteJSON),
+		writeFile(o.page, r.WriteHTML),
+		r.Err(),
+		missed,
+	)
 }
 
 func writeFile(name string, write func(io.Writer) error) error {

@@ -299,7 +299,10 @@ var unseen = strings.Fields(
 	choices code codes confirm cookies counted counts credential
 	dark default default_status delete dry_run en due edges expires_in fallback fields file find_or_create fixed forward format from_groups headers hour id ios ip keep kind kit kits language lasts level light links
 	live logo margin match max_change max_failures min_visits month move new_page none only own package params pass passkey path paused percent person prefix q query
-	recent referrer remove replace_token requested_with retired robots_txt role scopes set since skipped source sources sticky style targets token trust_addresses type user_agent click release take node ttl time terms_agreed directory directory_ca email no_alias voters bytes records challenge console ids value version visit when when_unsure zh`)
+	recent referrer remove replace_token requested_with retired robots_txt role scopes set since skipped source
+	sources sticky style targets token trust_addresses type user_agent click release take node ttl time terms_agreed
+	directory directory_ca email no_alias voters bytes records challenge console ids value version visit when
+	when_unsure zh`)
 
 // People read what the console calls a field, never its name in requests.
 func TestLabelsFields(t *testing.T) {

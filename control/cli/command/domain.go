@@ -39,6 +39,36 @@ func (r Domains) has(domain link.Domain) bool {
 	return false
 }
 
+// splitShortURL returns the domain of a short URL, and its path with the query.
+func splitShortURL(text string, domains Domains) (domain link.Domain, path string, err error) {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
+		return "", "", usage.New(fmt.Sprintf("%q is not a link; use SLUG, DOMAIN/SLUG or the short URL", text))
+	}
+	if domain, err = link.ParseDomain(u.Hostname()); err != nil || !domains.has(domain) {
+		return "", "", usage.New(fmt.Sprintf("%q is not a short URL of this cluster: %s is not one of its domains (%s)",
+			text, u.Hostname(), joinDomains(domains.names)))
+	}
+	path = strings.TrimPrefix(u.EscapedPath(), "/")
+	if u.RawQuery != "" {
+		path += "?" + u.RawQuery
+	}
+	return domain, path, nil
+}
+
+// domainIn returns the domain of a host with or without a port, or "" if it is none.
+func domainIn(host string) link.Domain {
+	u, err := url.Parse("//" + host)
+	if err != nil {
+		return ""
+	}
+	domain, err := link.ParseDomain(u.Hostname())
+	if err != nil {
+		return ""
+	}
+	return domain
+}
+
 // parseName parses the name of a link: SLUG on the default domain, DOMAIN/SLUG,
 // or the short URL. As slugs may contain slashes, the part before the first is
 // taken for a domain only if it is registered. Percent-encoding is decoded,
@@ -48,25 +78,12 @@ func parseName(text string, domains Domains) (link.Key, error) {
 	domain, path := domains.Default, strings.TrimPrefix(text, "/")
 	beforeQuery, _, _ := strings.Cut(text, "?")
 	if strings.Contains(beforeQuery, "://") {
-		u, err := url.Parse(text)
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" {
-			return link.Key{}, usage.New(fmt.Sprintf("%q is not a link; use SLUG, DOMAIN/SLUG or the short URL", text))
+		var err error
+		if domain, path, err = splitShortURL(text, domains); err != nil {
+			return link.Key{}, err
 		}
-		if domain, err = link.ParseDomain(u.Hostname()); err != nil || !domains.has(domain) {
-			return link.Key{}, usage.New(fmt.Sprintf("%q is not a short URL of this cluster: %s is not one of its domains (%s)",
-				text, u.Hostname(), joinDomains(domains.names)))
-		}
-		path = strings.TrimPrefix(u.EscapedPath(), "/")
-		if u.RawQuery != "" {
-			path += "?" + u.RawQuery
-		}
-	} else if head, rest, found := strings.Cut(path, "/"); found {
-		u, err := url.Parse("//" + head)
-		if err == nil {
-			if named, err := link.ParseDomain(u.Hostname()); err == nil && domains.has(named) {
-				domain, path = named, rest
-			}
-		}
+	} else if head, rest, found := strings.Cut(path, "/"); found && domains.has(domainIn(head)) {
+		domain, path = domainIn(head), rest
 	}
 	slug, err := link.ParseSlug(strings.TrimSuffix(path, "+"))
 	if err != nil {

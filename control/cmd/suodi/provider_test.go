@@ -20,7 +20,13 @@ func (term terminal) testProvider() (stdout string, code int) {
 	said, stderr := io.Pipe()
 	go func() {
 		args := []string{"provider", "test", "company"}
-		in := cli.Invocation{Args: args, Stdin: strings.NewReader(""), Stdout: &out, Stderr: stderr, Getenv: term.getenv}
+		in := cli.Invocation{
+			Args:   args,
+			Stdin:  strings.NewReader(""),
+			Stdout: &out,
+			Stderr: stderr,
+			Getenv: term.getenv,
+		}
 		code = cli.Run(term.t.Context(), in)
 		_ = stderr.Close()
 	}()

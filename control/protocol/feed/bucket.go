@@ -33,7 +33,7 @@ const (
 	SignerKey  = "signer"
 )
 
-// WorkerKey, followed by a worker's name, is the key in BucketChain of its feedpb.Worker. Edges below LevelWorkers skip
+// WorkerKey and a worker's name are the key in BucketChain of its feedpb.Worker. Edges below LevelWorkers skip
 // it. Changing it breaks compatibility.
 const WorkerKey = "worker\x00"
 

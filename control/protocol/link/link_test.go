@@ -185,7 +185,9 @@ func TestLinkJSON(t *testing.T) {
 	}
 	want := `{"id":"","domain":"go.example.com","slug":"spring","url":"https://example.com/","kind":"redirect","title":"",` +
 		`"tags":[],"campaign":"","status":302,"state":"active","ban_reason":"","not_before":null,"not_after":null,"fallback_url":"","allow":[],"guard":[],"refused":"page","quota":null,"has_password":false,"routes":[],"split":null,"forward":{"query":"off"},"utm":{},"deep_links":{},"preview":null,"template":"","filters":[],` +
-		`"created_at":"0001-01-01T00:00:00Z","updated_at":"0001-01-01T00:00:00Z","created_by":"","revision":"1.42","imported_clicks":0,"note":"","aliases":[],"space":"","live":null,"week":null,"external_id":"","click_parameter":"","page":null,"if_missing":false}`
+		`"created_at":"0001-01-01T00:00:00Z","updated_at":"0001-01-01T00:00:00Z","created_by":"",` +
+		`"revision":"1.42","imported_clicks":0,"note":"","aliases":[],"space":"","live":null,"week":null,` +
+		`"external_id":"","click_parameter":"","page":null,"if_missing":false}`
 	if string(text) != want {
 		t.Errorf("got  %s\nwant %s", text, want)
 	}

@@ -19,8 +19,10 @@ import (
 const (
 	// MaxLength is the length of the longest path that is kept, in bytes: a slash and an old address.
 	MaxLength = 1 + link.MaxAddress
-	// MaxReferrers is how many referrers are kept of a path, and MaxReferrer the length of each in bytes.
-	MaxReferrers, MaxReferrer = 3, 200
+	// MaxReferrers is how many referrers are kept of a path.
+	MaxReferrers = 3
+	// MaxReferrer is the length of each in bytes.
+	MaxReferrer = 200
 	// MaxBatch is how many missing paths, and how many others, are noted at once.
 	MaxBatch = 500
 )

@@ -9,8 +9,10 @@ import (
 )
 
 const (
-	// MaxAddresses is how many different addresses a list may have, and MaxBytes their length together.
-	MaxAddresses, MaxBytes = 500_000, 64 << 20
+	// MaxAddresses is how many different addresses a list may have.
+	MaxAddresses = 500_000
+	// MaxBytes is their length together.
+	MaxBytes = 64 << 20
 	// maxAddress is the length of the longest address in bytes.
 	maxAddress = link.MaxURL
 )

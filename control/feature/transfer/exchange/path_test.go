@@ -22,7 +22,10 @@ func TestOldAddressesKeepTheirMeaning(t *testing.T) {
 	} {
 		for isSite, want := range map[bool]link.Slug{true: test.onSite, false: test.others} {
 			options := exchange.Options{Default: "shop.example", IsSite: func(link.Domain) bool { return isSite }}
-			reader, err := exchange.NewReader(strings.NewReader("slug,url\n"+test.from+",https://example.org/\n"), options)
+			reader, err := exchange.NewReader(
+				strings.NewReader("slug,url\n"+test.from+",https://example.org/\n"),
+				options,
+			)
 			if err != nil {
 				t.Fatal(err)
 			}
