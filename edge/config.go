@@ -50,6 +50,8 @@ type Config struct {
 	// dropping a visit: see handover.go.
 	TakeOver bool
 
+	// PostQuantumOff leaves the post-quantum key exchange out of TLS.
+	PostQuantumOff bool
 	// Certificates are served over TLS, by the name a client asks for. Other names get the
 	// certificates that the cluster ordered.
 	Certificates []cert.Pair

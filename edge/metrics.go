@@ -21,7 +21,7 @@ type metrics struct {
 	cacheMisses, parsed, dropped                  *prometheus.Desc
 	open, turnedAway, unlogged, ring              *prometheus.Desc
 	certExpiry, certBad, identityExpiry           *prometheus.Desc
-	managedExpiry                                 *prometheus.Desc
+	managedExpiry, handshakes                     *prometheus.Desc
 	tableBytes, changed, compactions, quarantined *prometheus.Desc
 	repaired, silence                             *prometheus.Desc
 	clicks, clicksUnsent, clickBytes              *prometheus.Desc
@@ -64,6 +64,7 @@ func newMetrics(s *Server) *metrics {
 		certExpiry:     desc("certificate_expiry_seconds", "Expiry of a certificate in use, in Unix time.", "file"),
 		managedExpiry:  desc("managed_certificate_expiry_seconds", "Expiry of a certificate that the cluster ordered, in Unix time.", "name"),
 		identityExpiry: desc("identity_expiry_seconds", "Expiry of the certificate with which the edge authenticates to control nodes, in Unix time; absent unless it has joined."),
+		handshakes:     desc("tls_handshakes_total", "TLS handshakes by key exchange and resumption.", "group", "resumed"),
 		certBad:        desc("certificate_refused", "1 when a certificate's files could not be applied and an older certificate is in use.", "file"),
 		clicks:         desc("clicks_total", "Clicks by outcome: counted by the control plane; dropped, because neither disk nor memory had room for them; lost, recorded but never sent, also by an earlier process.", "fate"),
 		clicksUnsent:   desc("clicks_unsent", "Clicks that are aggregated but not yet received by the control plane."),
@@ -79,7 +80,7 @@ func (m *metrics) Describe(to chan<- *prometheus.Desc) {
 		m.visits, m.platforms, m.unreadable, m.duration, m.links, m.saving, m.complete, m.connected, m.stale, m.revision, m.head,
 		m.verdicts, m.erred, m.tripped, m.filterBad, m.cacheMisses, m.parsed, m.dropped,
 		m.open, m.ring, m.turnedAway, m.unlogged, m.certExpiry, m.certBad, m.managedExpiry, m.identityExpiry,
-		m.clicks, m.clicksUnsent, m.clickBytes, m.clicksSaved,
+		m.clicks, m.clicksUnsent, m.clickBytes, m.clicksSaved, m.handshakes,
 		m.tableBytes, m.changed, m.compactions, m.quarantined, m.repaired, m.silence,
 	} {
 		to <- d
@@ -131,6 +132,9 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 		flag(m.clicksSaved, !stats.DiskFull)
 	}
 	if s.certs != nil {
+		for kind, count := range s.certs.Handshakes() {
+			counter(m.handshakes, count, kind.Group.String(), strconv.FormatBool(kind.IsResumed))
+		}
 		for _, c := range s.certs.Status() {
 			gauge(m.certExpiry, float64(c.NotAfter.Unix()), c.Pair.Certificate)
 			flag(m.certBad, c.Err != nil, c.Pair.Certificate)

@@ -167,6 +167,7 @@ func (s *Server) openServices() (err error) {
 			Pairs:       s.config.Certificates,
 			Now:         s.clock.Now,
 			OffersHTTP2: s.offersHTTP2,
+			IsClassic:   s.config.PostQuantumOff,
 			Logger:      s.loggerOf("cert"),
 		})
 		if err != nil {

@@ -17,9 +17,9 @@
 //
 // # Sessions
 //
-// A returning client resumes its session, which saves both sides the signature
-// of the key exchange: for short links, whose visitors open one connection each,
-// that is most of the cost. Tickets are encrypted with keys derived from a
+// A returning client resumes its session, which saves the edge one signature and
+// the visitor the certificates; the key exchange, which costs most, stays.
+// Tickets are encrypted with keys derived from a
 // secret of the whole fleet and the cluster's time, so that every edge can
 // decrypt the tickets of every other, also after a restart, and keys rotate
 // without communication:

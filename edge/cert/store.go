@@ -22,6 +22,9 @@ type Config struct {
 	Now       func() time.Time // the fleet's time, which rotates ticket keys; default time.Now
 	Logger    *slog.Logger     // nil discards
 
+	// IsClassic leaves out the post-quantum key exchange, which is a quarter of what a new connection costs.
+	IsClassic bool
+
 	// OffersHTTP2 reports whether clients that ask for a name may choose HTTP/2; nil: none may.
 	OffersHTTP2 func(name string) bool
 }
@@ -66,6 +69,8 @@ type Store struct {
 	challenges map[string]*tls.Certificate // by name
 	secret     []byte
 	day        int64 // of the active ticket keys
+
+	handshakes handshakes
 }
 
 // Open reads all pairs. It fails if one cannot be read, because otherwise the first to
@@ -82,6 +87,10 @@ func Open(config Config) (*Store, error) {
 		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 			return s.index.Load().choose(hello)
 		},
+		VerifyConnection: s.handshakes.count,
+	}
+	if config.IsClassic {
+		s.tls.CurvePreferences = classicGroups
 	}
 	if config.OffersHTTP2 != nil {
 		s.offerHTTP2()

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -57,6 +58,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if settings.checkConfig {
 		return config.Check()
 	}
+	defer runtime.KeepAlive(newBallast(config.TLS != ""))
 	server, err := edge.Open(config)
 	if err != nil {
 		return err

@@ -37,6 +37,7 @@ type settings struct {
 	LogFormat         string
 
 	TLS          string
+	PostQuantum  bool
 	Certificates []string
 	Console      string
 
@@ -144,8 +145,18 @@ func (c choice) Set(s string) error {
 // parse reads the command line and the file it names.
 func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 	s := &settings{
-		Listen: "127.0.0.1:8080", Admin: "127.0.0.1:8081", Data: "./data/edge",
-		Upstream: []string{"127.0.0.1:7071"}, LogLevel: "info", LogFormat: "text", IOUring: edge.IOUringAuto, Clicks: true, ClicksDisk: 1024,
+		Listen: "127.0.0.1:8080",
+		Admin:  "127.0.0.1:8081",
+		Data:   "./data/edge",
+		Upstream: []string{
+			"127.0.0.1:7071",
+		},
+		LogLevel:    "info",
+		LogFormat:   "text",
+		IOUring:     edge.IOUringAuto,
+		Clicks:      true,
+		PostQuantum: true,
+		ClicksDisk:  1024,
 	}
 	flags := flag.NewFlagSet("suodi-edge", flag.ContinueOnError)
 	flags.SetOutput(stderr)
@@ -210,6 +221,8 @@ func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 		s.TLS,
 		"`address` for visitors over TLS, with the certificates that the cluster orders (suodi certificate) and those from --certificates",
 	)
+	flags.BoolVar(&s.PostQuantum, "post-quantum", s.PostQuantum,
+		"agree on keys as browsers prefer, so that recorded visits stay secret; false: new connections cost less")
 	flags.Var(
 		list{&s.Certificates, checkPair},
 		"certificates",
@@ -334,13 +347,37 @@ func (s *settings) config(logger *slog.Logger) (edge.Config, error) {
 		return edge.Config{}, fmt.Errorf("--join must be the token alone; specify the control node's address as --upstream %s; %w", at, errUsage)
 	}
 	config := edge.Config{
-		Dir: s.Data, ID: s.ID, Listen: s.Listen, Admin: s.Admin, Probe: s.Probe, ProbeToken: s.ProbeToken,
-		Upstream: s.Upstream, Relay: s.Relay, Join: join, Secret: s.Secret, TLS: s.TLS, Console: s.Console,
-		TakeOver: s.takeOver, ProxyProtocol: s.ProxyProtocol, RatePerAddress: s.RatePerAddress, Rate: s.Rate,
-		ConnectionsPerAddress: s.ConnectionsPerAddress, Connections: s.Connections,
-		IOUring: s.IOUring, GoFilters: s.GoFilters, CountryDB: s.CountryDB, AccessLog: s.AccessLog, AccessSample: s.AccessSample,
-		ClicksOff: !s.Clicks, ClickBytes: int64(s.ClicksDisk) << 20, IdleTimeout: s.IdleTimeout,
-		DrainDelay: s.DrainDelay, LeaseWait: s.LeaseWait, Version: buildinfo.Version(), Logger: logger,
+		Dir:                   s.Data,
+		ID:                    s.ID,
+		Listen:                s.Listen,
+		Admin:                 s.Admin,
+		Probe:                 s.Probe,
+		ProbeToken:            s.ProbeToken,
+		Upstream:              s.Upstream,
+		Relay:                 s.Relay,
+		Join:                  join,
+		Secret:                s.Secret,
+		TLS:                   s.TLS,
+		Console:               s.Console,
+		TakeOver:              s.takeOver,
+		ProxyProtocol:         s.ProxyProtocol,
+		RatePerAddress:        s.RatePerAddress,
+		Rate:                  s.Rate,
+		ConnectionsPerAddress: s.ConnectionsPerAddress,
+		Connections:           s.Connections,
+		IOUring:               s.IOUring,
+		GoFilters:             s.GoFilters,
+		CountryDB:             s.CountryDB,
+		AccessLog:             s.AccessLog,
+		AccessSample:          s.AccessSample,
+		PostQuantumOff:        !s.PostQuantum,
+		ClicksOff:             !s.Clicks,
+		ClickBytes:            int64(s.ClicksDisk) << 20,
+		IdleTimeout:           s.IdleTimeout,
+		DrainDelay:            s.DrainDelay,
+		LeaseWait:             s.LeaseWait,
+		Version:               buildinfo.Version(),
+		Logger:                logger,
 	}
 	step, err := failpoint.Parse(os.Getenv(failpoint.Env))
 	if err != nil {

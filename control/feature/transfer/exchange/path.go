@@ -19,8 +19,8 @@ func setPlacePath(row *Row, name, target string) *link.FieldError {
 	return err
 }
 
-// slugOfTarget returns the slug for a path without the slashes around it. An old address with a query matches only as it
-// is written, so it keeps the last one.
+// slugOfTarget returns the slug for a path without the slashes around it. An old address with a query matches only as
+// it is written, so it keeps the last one.
 func slugOfTarget(name, target string) (link.Slug, *link.FieldError) {
 	path, query, hasQuery := strings.Cut(strings.TrimLeft(target, "/"), "?")
 	if hasQuery {
