@@ -9,13 +9,13 @@ import (
 // schedule determines when a worker's visits begin. Times are nanoseconds of the run's
 // clock, which starts with the warm-up.
 type schedule struct {
-	clock  time.Time // when the run began; set when all is ready
-	until  int64     // no visit begins at or after this time
+	clock time.Time // when the run began; set when all is ready
+	until int64     // no visit begins at or after this time
 	// timeOf returns when the worker's nth visit of an open loop begins; nil: the loop is closed.
 	timeOf func(n uint64) float64
-	n      uint64    // visits begun
-	seen   uint64    // visits that late has reported
-	give   int64     // ns without an answer after which the run stops
+	n      uint64 // visits begun
+	seen   uint64 // visits that late has reported
+	give   int64  // ns without an answer after which the run stops
 }
 
 func newSchedule(config *Config, worker, workers int) *schedule {

@@ -46,7 +46,7 @@ func nginx(self string) Server {
 	return Server{
 		Name: "nginx", Passes: true, WayOut: "make deps; or apt-get install nginx-light", versionFlag: "-V",
 		// A distribution's may have an OpenSSL without the browsers' key exchange; make deps gets a current one.
-		find: inPath(filepath.Join(filepath.Dir(self), "../.tools/nginx/bin/nginx"), "nginx", "/usr/sbin/nginx"),
+		find: inPath(filepath.Join(filepath.Dir(self), "../.tools/nginx/sbin/nginx"), "nginx", "/usr/sbin/nginx"),
 		prepare: func(s Setup) ([]string, error) {
 			secure := ""
 			if s.Secure != "" {

@@ -23,8 +23,8 @@ type Difference struct {
 	A, B              float64 // as the reports show them
 	Low, High         float64 // bounds of the ratio B ÷ A, 95 % of bootstrap samples
 	Chance            float64 // p-value (Mann–Whitney)
-	Rounds            [2]int // or seconds, if there are too few
-	IsStall           bool   // a part of B is far worse than any of A
+	Rounds            [2]int  // or seconds, if there are too few
+	IsStall           bool    // a part of B is far worse than any of A
 	Verdict           Verdict
 }
 

@@ -15,7 +15,7 @@ const Schema = "suodi-bench/1"
 // Report is one measurement.
 type Report struct {
 	Schema   string    `json:"schema"`
-	Kind     string    `json:"kind"` // the command: run, sweep, replay, merge, peers, churn, soak, cluster, table, classify, filter
+	Kind     string    `json:"kind"` // the command, such as run, sweep or peers
 	Started  time.Time `json:"started"`
 	Command  []string  `json:"command"` // the arguments of suodi-bench
 	Version  string    `json:"version"` // of suodi-bench
