@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -41,8 +42,7 @@ type figure struct {
 	wanted   float64
 }
 
-func rateOf(r report.Round) float64 { return r.Rate }
-func p99Of(r report.Round) float64  { return r.Latency.P99 }
+func p99Of(r report.Round) float64 { return r.Latency.P99 }
 
 // capacityOf returns the visits per second of the server's processor time: on keep-alive connections, the
 // generator is the limit, not the server.
@@ -64,19 +64,28 @@ func processorTimeOf(r report.Round) float64 {
 // uncounted is our edge without statistics.
 const uncounted = "suodi, no clicks"
 
-// halfRate is the id of the open loop over kept connections at half the rate of the slower server.
-const halfRate = "half"
+// These are the ids of loads that vary a scenario.
+const (
+	classicTLS  = "classic" // real visits with X25519 alone
+	quarterRate = "quarter" // an open loop over kept connections, at a quarter of the slower server's highest rate
+)
+
+// ordinaryRates are the visits per second of open loops over kept connections, by id.
+var ordinaryRates = map[string]float64{"5k": 5000, "25k": 25_000, "50k": 50_000}
 
 func figures() []figure {
 	return []figure{
-		{"64 keep-alive connections ÷ nginx", "kept", "suodi", "nginx", capacityOf, false, 1.4},
-		{"512 keep-alive connections ÷ nginx", "kept-512", "suodi", "nginx", capacityOf, false, 1.4},
+		{"real visits per CPU second ÷ nginx", "tls-half", "suodi", "nginx", capacityOf, false, 1.1},
+		{"the same with X25519 alone", classicTLS, "suodi", "nginx", capacityOf, false, 1.2},
+		{"64 keep-alive connections ÷ nginx", "kept", "suodi", "nginx", capacityOf, false, 1.5},
+		{"512 keep-alive connections ÷ nginx", "kept-512", "suodi", "nginx", capacityOf, false, 1.5},
 		{"64 keep-alive connections ÷ bare fasthttp", "kept", "suodi", "fasthttp", capacityOf, false, 1.6},
 		{"64 keep-alive connections, with statistics ÷ without", "kept", "suodi", uncounted, capacityOf, false, .97},
 		{"a new plain connection per visit, processor time ÷ nginx", "fresh", "suodi", "nginx", processorTimeOf, true, .95},
-		{"a new TLS 1.3 connection per visit, half resumed ÷ nginx", "tls-half", "suodi", "nginx", rateOf, false, 1.1},
-		{"p99 at half of the highest rate ÷ nginx's", halfRate, "suodi", "nginx", p99Of, true, 1},
-		{"processor time at that rate ÷ nginx's", halfRate, "suodi", "nginx", processorTimeOf, true, 1},
+		{"processor time at 5,000 per second ÷ nginx's", "5k", "suodi", "nginx", processorTimeOf, true, 1},
+		{"processor time at 25,000 per second ÷ nginx's", "25k", "suodi", "nginx", processorTimeOf, true, 1},
+		{"processor time at 50,000 per second ÷ nginx's", "50k", "suodi", "nginx", processorTimeOf, true, 1},
+		{"p99 at a quarter of the highest rate ÷ nginx's", quarterRate, "suodi", "nginx", p99Of, true, 1},
 	}
 }
 
@@ -84,36 +93,47 @@ func figures() []figure {
 // It sets the configuration's servers, scenarios and rate itself. Self is the path of this
 // program.
 func Figures(ctx context.Context, self string, config PeersConfig, out *report.Report) ([]Figure, error) {
-	config.Servers = slices.DeleteFunc(peer.All(self), func(s peer.Server) bool {
-		return !slices.Contains([]string{"suodi", "nginx", "fasthttp"}, s.Name)
-	})
-	config.Servers = append(config.Servers, peer.Uncounted(self))
-	var err error
-	if config.Scenarios, err = PickScenarios([]string{"kept", "kept-512", "fresh", "tls-half"}); err != nil {
+	only := func(names ...string) []peer.Server {
+		return slices.DeleteFunc(peer.All(self), func(s peer.Server) bool { return !slices.Contains(names, s.Name) })
+	}
+	config.Servers = append(only("suodi", "nginx", "fasthttp"), peer.Uncounted(self))
+	scenarios, err := PickScenarios([]string{"kept", "kept-512", "fresh", "tls-half"})
+	if err != nil {
 		return nil, err
 	}
-	config.Rate = 0
+	config.Scenarios, config.Rate = scenarios, 0
 	if err := Peers(ctx, config, out); err != nil {
 		return nil, err
 	}
-	kept := config.Scenarios[0].Name
-	names := map[string]string{}
-	for _, s := range config.Scenarios {
-		names[s.ID] = s.Name
+	names, byID := map[string]string{}, map[string]Scenario{}
+	for _, s := range scenarios {
+		names[s.ID], byID[s.ID] = s.Name, s
 	}
-	slowest := 0.0
-	for _, row := range out.Rows() {
-		if row.Scenario == kept && (row.Name == "suodi" || row.Name == "nginx") && (slowest == 0 || row.Rate < slowest) {
+	rates := maps.Clone(ordinaryRates)
+	rates[quarterRate] = max(1, math.Floor(slowestRate(out, names["kept"])/4))
+	config.Servers = only("suodi", "nginx")
+	for _, id := range []string{classicTLS, "5k", "25k", "50k", quarterRate} {
+		config.Scenarios, config.Rate, config.IsClassic = []Scenario{byID["kept"]}, rates[id], id == classicTLS
+		if config.IsClassic {
+			config.Scenarios[0] = byID["tls-half"]
+		}
+		if err := Peers(ctx, config, out); err != nil {
+			return nil, err
+		}
+		names[id] = config.nameOf(config.Scenarios[0])
+	}
+	return figuresOf(out, names), nil
+}
+
+// slowestRate returns the lower of our edge's and nginx's rates in a scenario.
+func slowestRate(r *report.Report, scenario string) (slowest float64) {
+	for _, row := range r.Rows() {
+		isCompared := row.Scenario == scenario && (row.Name == "suodi" || row.Name == "nginx")
+		if isCompared && (slowest == 0 || row.Rate < slowest) {
 			slowest = row.Rate
 		}
 	}
-	config.Servers = slices.DeleteFunc(config.Servers, func(s peer.Server) bool { return s.Name != "suodi" && s.Name != "nginx" })
-	config.Scenarios, config.Rate = config.Scenarios[:1], max(1, math.Floor(slowest/2))
-	if err := Peers(ctx, config, out); err != nil {
-		return nil, err
-	}
-	names[halfRate] = config.nameOf(config.Scenarios[0])
-	return figuresOf(out, names), nil
+	return slowest
 }
 
 // figuresOf computes the figures of a report; names are its scenarios' names by id.
@@ -159,6 +179,10 @@ func WriteFigures(to io.Writer, figures []Figure, r *report.Report) error {
 		_, rowErr := fmt.Fprintf(to, "| %s | %s | %.0f | %.0f%%%s | %.0f | %.0f | %.0f | %.0f%% | %.0f%% |\n",
 			row.Scenario, row.Name, row.Rate, 100*row.Spread, mark, row.Capacity, row.P50, row.P99, 100*row.Others, 100*row.Stolen)
 		err = errors.Join(err, rowErr)
+	}
+	for _, note := range r.Notes() {
+		_, noteErr := fmt.Fprintf(to, "\n%s\n", note)
+		err = errors.Join(err, noteErr)
 	}
 	for _, missing := range r.Missing {
 		_, missingErr := fmt.Fprintf(to, "\nNot measured: %s: %s\n", missing.Name, missing.Reason)

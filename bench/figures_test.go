@@ -24,16 +24,16 @@ func TestFigures(t *testing.T) {
 	subject("nginx", "sixty-four", 100, 150, 100)
 	subject("suodi", "new", 100, 50)
 	subject("nginx", "new", 80, 100)
-	figures := bench.FiguresOf(r, map[string]string{"kept": "sixty-four", "fresh": "new", "half": "sixty-four"})
+	figures := bench.FiguresOf(r, map[string]string{"kept": "sixty-four", "fresh": "new", "quarter": "sixty-four"})
 	var text strings.Builder
 	if err := bench.WriteFigures(&text, figures, r); err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range []string{
-		"| 64 keep-alive connections ÷ nginx | 1.50 | 1.00–2.00 | 3 | ≥ 1.4 |",
-		"| 512 keep-alive connections ÷ nginx | not measured | | 0 | ≥ 1.4 |",
+		"| 64 keep-alive connections ÷ nginx | 1.50 | 1.00–2.00 | 3 | ≥ 1.5 |",
+		"| 512 keep-alive connections ÷ nginx | not measured | | 0 | ≥ 1.5 |",
 		"| a new plain connection per visit, processor time ÷ nginx | 1.40 | 0.80–2.00 | 2 | **missed**: ≤ 0.95 |",
-		"| p99 at half of the highest rate ÷ nginx's | 0.67 | 0.50–1.00 | 3 | ≤ 1 |",
+		"| p99 at a quarter of the highest rate ÷ nginx's | 0.67 | 0.50–1.00 | 3 | ≤ 1 |",
 	} {
 		if !strings.Contains(text.String(), line+"\n") {
 			t.Errorf("no line %s in\n%s", line, text.String())

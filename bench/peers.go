@@ -224,6 +224,9 @@ func (p *peers) missing(name, reason, wayOut string) {
 
 // nameOf describes the load of a scenario.
 func (c PeersConfig) nameOf(scenario Scenario) string {
+	if c.IsClassic && scenario.TLS {
+		scenario.Name += ", X25519 alone"
+	}
 	if c.Rate > 0 {
 		return fmt.Sprintf("%s, open loop at %.0f per second", scenario.Name, c.Rate)
 	}
