@@ -74,7 +74,12 @@ func TestReplayKeepsThePace(t *testing.T) {
 	var log strings.Builder
 	for _, line := range []string{"10 GET", "00 GET", "00 GET", "05 POST"} {
 		second, method, _ := strings.Cut(line, " ")
-		fmt.Fprintf(&log, `192.0.2.1 - - [24/Dec/2026:18:00:%s +0000] "%s /a HTTP/1.1" 302 0 "-" "-"`+"\n", second, method)
+		fmt.Fprintf(
+			&log,
+			`192.0.2.1 - - [24/Dec/2026:18:00:%s +0000] "%s /a HTTP/1.1" 302 0 "-" "-"`+"\n",
+			second,
+			method,
+		)
 	}
 	replay, err := load.ReadReplay(t.Context(), strings.NewReader(log.String()), 2)
 	if err != nil || replay.Len() != 3 || replay.Skipped != 1 || replay.Duration().Round(time.Second) != 5*time.Second {

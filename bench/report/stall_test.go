@@ -41,7 +41,10 @@ func twentySeconds(rounds int, isFrozen bool) *report.Report {
 
 func require(t *testing.T, r *report.Report, text string) error {
 	t.Helper()
-	requirement, err := report.ParseRequirement(text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) })
+	requirement, err := report.ParseRequirement(
+		text,
+		func(s string) (float64, error) { return strconv.ParseFloat(s, 64) },
+	)
 	check(t, err)
 	return r.Require([]report.Requirement{requirement})
 }

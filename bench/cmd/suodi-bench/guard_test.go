@@ -76,7 +76,8 @@ func TestClusterReplayNamesDifferences(t *testing.T) {
 func TestHelpBeginsWithAnExample(t *testing.T) {
 	stdout, _, _ := call(t)
 	example, commands, _ := strings.Cut(stdout, "Commands:")
-	if !strings.Contains(example, "--require") || !strings.Contains(commands, "lab") || strings.Contains(commands, "soak") {
+	if !strings.Contains(example, "--require") || !strings.Contains(commands, "lab") ||
+		strings.Contains(commands, "soak") {
 		t.Errorf("the help is:\n%s", stdout)
 	}
 	for _, args := range [][]string{{"lab", "soak", "--help"}, {"soak", "--help"}} {

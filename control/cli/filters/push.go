@@ -243,6 +243,9 @@ func printForecast(c *command.Line, f *client.Forecast) {
 		text = output.Grouped(f.Changed) + " of the last " + output.Count(f.Visits, "visit") + " (" + output.Share(f.Changed, f.Visits) + ") would be handled differently"
 	}
 	c.Say("forecast: %s", text)
+	if f.Changed == 0 {
+		c.Say("  this says nothing of rules about headers, cookies or single addresses, which are not recorded")
+	}
 	kinds := slices.SortedFunc(maps.Keys(f.FromTo), func(a, b string) int {
 		if f.FromTo[a] != f.FromTo[b] {
 			return f.FromTo[b] - f.FromTo[a]

@@ -12,7 +12,8 @@ import (
 // Why a redirect cannot be a rule.
 var (
 	// ErrOnlyHTTP is no loss: edges send visitors to HTTPS themselves.
-	ErrOnlyHTTP = errors.New("is for visits without HTTPS, which edges redirect themselves; it is left out")
+	ErrOnlyHTTP = errors.New("is for visits without HTTPS, which edges redirect only with a certificate " +
+		"that the cluster has ordered; it is left out")
 	// ErrNotRedirect says that the server does something else, or that the words are incomplete.
 	ErrNotRedirect = errors.New("is not a redirect")
 
