@@ -193,8 +193,8 @@ func (c Config) Scenario() string {
 		parts = append(parts, "kept plain connections")
 	}
 	parts = append(parts, fmt.Sprintf("at most %d at a time", c.Connections))
-	if c.TLS != nil && c.TLS.IsClassic {
-		parts = append(parts, "X25519 alone")
+	if c.TLS != nil && !c.TLS.IsClassic { // Reports that do not say so had X25519 alone.
+		parts = append(parts, "browsers' key shares")
 	}
 	switch {
 	case c.Replay != nil:

@@ -73,6 +73,9 @@ func (f figure) samples(s Subject, isBySecond bool) []float64 {
 	if isBySecond {
 		values = columnOf(s.seconds(), f.ofSecond)
 	}
+	if isBySecond && !f.lower { // A second without visits counts.
+		return values
+	}
 	return slices.DeleteFunc(values, func(v float64) bool { return !(v > 0) })
 }
 
@@ -143,7 +146,10 @@ func (f figure) compare(a, b Subject) Difference {
 	d.Low, d.High = ratioInterval(va, vb)
 	d.Chance = mannWhitney(va, vb)
 	d.Verdict = verdict(d, f.lower)
-	if f.isTail && d.B > stall*slices.Max(append(f.samples(a, hasSeconds), d.A)) && d.Verdict != Worse {
+	hasLongTail := f.isTail && d.B > stall*slices.Max(append(f.samples(a, hasSeconds), d.A))
+	// A closed loop makes no visits while the server is frozen, so few are slow.
+	hasGap := hasSeconds && !f.lower && slices.Contains(f.samples(b, true), 0) && !slices.Contains(f.samples(a, true), 0)
+	if (hasLongTail || hasGap) && d.Verdict != Worse {
 		d.Verdict, d.IsStall = Worse, true
 	}
 	return d
@@ -224,7 +230,7 @@ func (r *Report) has(s Subject) bool {
 func (d Difference) words() string {
 	bounds := fmt.Sprintf("ratio %.3f to %.3f, happens by chance 1 time in %.0f", d.Low, d.High, 1/d.Chance)
 	if d.IsStall {
-		return fmt.Sprintf("worse: more than %d times the worst second or round of A, as after a stall", stall)
+		return "worse: far beyond the worst second or round of A, as after a stall"
 	}
 	switch d.Verdict {
 	case Better, Worse:

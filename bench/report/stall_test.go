@@ -67,6 +67,15 @@ func TestNoRoundHidesAStall(t *testing.T) {
 	}
 }
 
+func TestSecondWithoutVisitsIsWorse(t *testing.T) {
+	frozen := twentySeconds(1, false)
+	frozen.Subjects[0].Rounds[0].Series[7] = report.Interval{At: 7, Seconds: 1}
+	differences, err := report.Compare(twentySeconds(1, false), frozen)
+	if err != nil || differences[0].Verdict != report.Worse {
+		t.Errorf("got %+v (%v)", differences, err)
+	}
+}
+
 func TestMergedReportHasAllVisits(t *testing.T) {
 	merged := report.New("merge", nil, "v")
 	check(t, merged.Merge([]*report.Report{twentySeconds(2, false), twentySeconds(2, true)}))

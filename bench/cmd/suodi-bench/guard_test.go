@@ -57,7 +57,7 @@ func TestClusterSendsWhatBrowsersSend(t *testing.T) {
 		"-H", "accept-language: de",
 	}
 	wantOutcome(t, 0, []string{"X25519MLKEM768", "certificates were not checked"}, load...)
-	wantOutcome(t, 0, []string{"X25519 alone", "none failed"}, append(load, "--x25519", "--verify", "--ca", ca)...)
+	wantOutcome(t, 0, []string{" X25519 ", "none failed"}, append(load, "--x25519", "--verify", "--ca", ca)...)
 	wantOutcome(t, 1, []string{"certificate is valid for"}, append(load, "--ca", ca, "--host", "wrong.invalid")...)
 	wantOutcome(t, 2, []string{"must be one line"}, append(load, "-H", "A: b\r\nC: d")...)
 }
