@@ -23,7 +23,7 @@ spec:
   replicas: {{ .Values.edges.count }}
   serviceName: {{ $name }}
   podManagementPolicy: Parallel
-  minReadySeconds: 35 # a load balancer takes up a new edge before the next one stops
+  minReadySeconds: 35 # for a load balancer to take up a new edge; some versions of Kubernetes ignore it with Parallel
   selector: {matchLabels: {{ include "suodi.labels" $role }}}
   template:
     metadata: {labels: {{ include "suodi.labels" $role }}}

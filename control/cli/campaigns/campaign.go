@@ -129,6 +129,7 @@ func editCampaign(cmd *cobra.Command, _ []string, fields command.Fields) (client
 	}
 	fields.Merge(chosen)
 	fields.Take(cmd, map[string]string{"title": "title", "domain": "domain", "start": "start", "end": "end"})
+	dropContradictedDay(cmd, fields)
 	fields.Take(cmd, map[string]string{"goal": "goal", "compare": "compare"})
 	if fields["goal"] == "" {
 		delete(fields, "goal")
@@ -136,6 +137,20 @@ func editCampaign(cmd *cobra.Command, _ []string, fields command.Fields) (client
 	}
 	fields.Take(cmd, map[string]string{"target": "target"})
 	return client.Change{}, nil
+}
+
+// dropContradictedDay removes a kept first or last day that the new other one lies beyond.
+func dropContradictedDay(cmd *cobra.Command, fields command.Fields) {
+	start, _ := fields["start"].(string)
+	end, _ := fields["end"].(string)
+	if end == "" || start <= end { // Days are written so that they sort as texts.
+		return
+	}
+	for _, day := range []string{"start", "end"} {
+		if !cmd.Flags().Changed(day) {
+			delete(fields, day)
+		}
+	}
 }
 
 func setCommand(c *command.Line, campaigns command.Objects[client.Campaign]) *cobra.Command {

@@ -115,7 +115,7 @@ func drawCommand(c *command.Line) *cobra.Command {
   suodi link qr hello -o posters.zip --source station --source airport --source 'shop window'`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseZeros(cmd); err != nil {
+			if err := refuseNoMargin(cmd); err != nil {
 				return err
 			}
 			options, err := f.options()
@@ -146,16 +146,10 @@ func drawCommand(c *command.Line) *cobra.Command {
 	return cmd
 }
 
-// refuseZeros refuses a 0 that was typed, as the API does: package qr would take it for the default.
-func refuseZeros(cmd *cobra.Command) error {
-	for _, number := range []struct{ flag, hint string }{
-		{"margin", "use at least 1, as scanners need a quiet zone"},
-		{"size", "specify the width in pixels, or leave it out"},
-		{"logo-share", "use at least 1, or leave out the logo"},
-	} {
-		if flag := cmd.Flags().Lookup(number.flag); flag.Changed && flag.Value.String() == "0" {
-			return usage.Wrong(cmd, "--%s 0: %s", number.flag, number.hint)
-		}
+// refuseNoMargin refuses a 0 that was typed, as the API does: package qr would take it for the default.
+func refuseNoMargin(cmd *cobra.Command) error {
+	if flag := cmd.Flags().Lookup("margin"); flag.Changed && flag.Value.String() == "0" {
+		return usage.Wrong(cmd, "--margin 0: use at least 1, as scanners need a quiet zone")
 	}
 	return nil
 }

@@ -72,11 +72,15 @@ func pairs(w *client.Webhook) [][2]string {
 func editWebhook(c *command.Line, cmd *cobra.Command, args []string, fields command.Fields) error {
 	if len(args) > 1 {
 		fields["url"] = args[1]
+		fields["paused"] = false // Scripts resume a webhook by setting it again without --paused.
 	}
 	if fields["url"] == nil {
 		return usage.Args("the webhook's name", "the URL")(cmd, args)
 	}
 	delete(fields, "order") // The server keeps it. For a chat it shows strict, whatever was chosen.
+	if format := cmd.Flags().Lookup("format"); format.Changed && format.Value.String() != "generic" {
+		delete(fields, "batch") // Chats take one event at a time.
+	}
 	fields.Take(cmd, map[string]string{
 		"event": "events", "format": "format", "secret": "secret", "tag": "tag", "paused": "paused", "order": "order",
 		"batch": "batch",
@@ -140,7 +144,7 @@ func setCommand(c *command.Line, webhooks command.Objects[client.Webhook]) *cobr
 	cmd.Flags().String("secret", "", "`secret` to sign deliveries with; empty for no signature")
 	cmd.Flags().String("tag", "", "only events for links with this `tag`")
 	cmd.Flags().String("link", "", "only events for this `link`")
-	cmd.Flags().Bool("paused", false, "hold back events until you set --paused=false")
+	cmd.Flags().Bool("paused", false, "hold back events until you set --paused=false, or set the URL again without --paused")
 	cmd.Flags().String("order", "", "`order` of events: link (in order for each link) or strict (in order across all links); default: link")
 	cmd.Flags().Int("batch", 0, "deliver up to `n` events per request, as a list; 0 for one event per request")
 	usage.Complete(cmd, "order", cobra.FixedCompletions([]string{"link", "strict"}, cobra.ShellCompDirectiveNoFileComp))

@@ -278,6 +278,19 @@ func TestClusterSetKeepsTheRest(t *testing.T) {
 	}
 }
 
+// Scripts give all settings each time, and do not know what was there.
+func TestClusterSetAgain(t *testing.T) {
+	t.Parallel()
+	term := openTerminal(t)
+	const url = "https://hooks.example.com/"
+	term.run("webhook", "set", "team", url, "--paused", "--batch", "5")
+	if got := term.settings("webhook", "set", "team", url, "--format", "slack"); got["paused"] == "true" {
+		t.Errorf("a webhook that is set again stays paused: %v", got)
+	}
+	term.run("campaign", "set", "sale", "--tag", "a", "--start", "2025-03-01", "--end", "2025-03-31")
+	term.run("campaign", "set", "sale", "--tag", "a", "--start", "2027-03-01")
+}
+
 // setCommands lacks no command and no flag.
 func TestSetCommandsAreListed(t *testing.T) {
 	t.Parallel()
