@@ -25,6 +25,7 @@ type Person struct {
 	Managed       bool  // a company manages the account, as Google says with hd
 	Groups        []string
 	GroupsLeftOut bool // they have groups, but too many for the provider to list
+	GroupsUnknown bool // only userinfo could list them, which was refused
 }
 
 // Person returns whom the claims describe. Groups is the claim with their groups, which count both in the ID token and
@@ -45,6 +46,7 @@ func (c *Claims) Person(groups string) *Person {
 		Verified:      addressVerified(all),
 		Managed:       text("hd") != "",
 		GroupsLeftOut: elsewhere[groups] != nil && all[groups] == nil,
+		GroupsUnknown: c.UserInfoRefused && groups != "" && lookUp(c.IDToken, groups) == nil,
 	}
 	for _, group := range slices.Concat(groupsIn(lookUp(c.IDToken, groups)), groupsIn(lookUp(c.UserInfo, groups))) {
 		if !slices.Contains(person.Groups, group) {

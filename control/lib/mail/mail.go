@@ -185,6 +185,9 @@ func transmit(client *smtp.Client, letter *gomail.Msg) error {
 	if _, err := letter.WriteTo(data); err != nil {
 		return err
 	}
+	if err := client.Text.W.Flush(); err != nil { // Close would not tell that nothing has been sent.
+		return err
+	}
 	err = data.Close()
 	if _, isRefusal := errors.AsType[*textproto.Error](err); err != nil && !isRefusal {
 		return fmt.Errorf("%w: %w", ErrUnconfirmed, err)

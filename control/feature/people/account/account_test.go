@@ -106,6 +106,11 @@ func TestArrival(t *testing.T) {
 			"Anna editor",
 		},
 		{
+			"the provider refuses to list the groups",
+			account.Arrival{Provider: byGroup, Person: &signin.Person{Subject: "anna", GroupsUnknown: true}},
+			"refused",
+		},
+		{
 			"somebody new with a name that is taken",
 			account.Arrival{Provider: byGroup, Person: otherAnna},
 			"Anna 2 viewer stored",

@@ -47,6 +47,13 @@ func (a Arrival) User(r raftstore.Reader) (*statepb.User, *statepb.PutUser, erro
 	if len(a.Provider.GetRoles()) > 0 && !keepsRoles {
 		user.Roles = rolesByGroup(r, a.Provider, groupsOf(a.Provider, a.Person), user.GetRoles())
 	}
+	// The refusal may be a firewall's and pass, so it takes nothing away. Nor does it let anybody in with former roles.
+	isSameRole := func(a, b *statepb.Role) bool { return proto.Equal(a, b) }
+	hadRoles := len(before.GetRoles()) > 0
+	if a.Person.GroupsUnknown && hadRoles && !slices.EqualFunc(before.GetRoles(), user.GetRoles(), isSameRole) {
+		return nil, nil, refuse(Forbidden,
+			Title(a.Provider)+" has refused to list your groups; try again later, or ask an owner to test the provider")
+	}
 	if !state.HasAccount(user.User, a.identity()) {
 		user.Identities = append(user.Identities, a.identity())
 	}
