@@ -148,7 +148,8 @@ func (f figure) compare(a, b Subject) Difference {
 	d.Verdict = verdict(d, f.lower)
 	hasLongTail := f.isTail && d.B > stall*slices.Max(append(f.samples(a, hasSeconds), d.A))
 	// A closed loop makes no visits while the server is frozen, so few are slow.
-	hasGap := hasSeconds && !f.lower && slices.Contains(f.samples(b, true), 0) && !slices.Contains(f.samples(a, true), 0)
+	hasGap := hasSeconds && !f.lower && slices.Contains(f.samples(b, true), 0) &&
+		!slices.Contains(f.samples(a, true), 0)
 	if (hasLongTail || hasGap) && d.Verdict != Worse {
 		d.Verdict, d.IsStall = Worse, true
 	}
