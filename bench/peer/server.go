@@ -65,7 +65,7 @@ type Server struct {
 // All returns all servers, ours first. Self is the path of this program, which is also the
 // bare fasthttp handler.
 func All(self string) []Server {
-	return []Server{suodi(self), nginx(self), haproxy(), caddy(), workerd(), suodiWorker(self), bare(self)}
+	return []Server{suodi(self), nginx(self), haproxy(), caddy(), workerd(), bare(self), suodiWorker(self)}
 }
 
 // Find returns the program of the server; an error when it is not installed.

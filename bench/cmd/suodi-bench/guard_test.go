@@ -85,7 +85,7 @@ func TestHelpBeginsWithAnExample(t *testing.T) {
 	}
 }
 
-func TestAddressComesFromTheEnvironment(t *testing.T) {
+func TestClusterAddressComesFromTheEnvironment(t *testing.T) {
 	isAsked := make(chan bool, 100)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		isAsked <- true
