@@ -44,6 +44,7 @@ func fakeEdge() {
 		})
 	}
 	flags.Bool("go-filters", false, "")
+	flags.String("private-origins", "", "")
 	_ = flags.Parse(os.Args[1:]) // exits on an error
 	if os.Getenv("FAKE_EDGE") == "fail" {
 		fmt.Fprintln(os.Stderr, "the disk is on fire")
