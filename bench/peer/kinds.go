@@ -40,6 +40,14 @@ const nginxPasses = `if ($to != "") { return 302 $to; }
 			proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Real-IP $remote_addr;
 			proxy_set_header X-Forwarded-Proto $scheme;`
 
+// nginxUser names root as root's user, since the group that a build names by default may not exist.
+func nginxUser() string {
+	if os.Geteuid() != 0 {
+		return ""
+	}
+	return "user root root;\n"
+}
+
 // nginx is configured only for redirects. Smaller buffers, postpone_output 0 and no lingering
 // close were tried: it then answers a third fewer visits.
 func nginx(self string) Server {
@@ -59,7 +67,7 @@ func nginx(self string) Server {
 				upstream = "upstream site { server " + s.Origin + "; keepalive 256; keepalive_requests 1000000000; }"
 				answer = nginxPasses
 			}
-			config := fmt.Sprintf(`daemon off; master_process off; worker_processes 1; pid %[1]s/nginx.pid; error_log stderr crit;
+			config := nginxUser() + fmt.Sprintf(`daemon off; master_process off; worker_processes 1; pid %[1]s/nginx.pid; error_log stderr crit;
 worker_rlimit_nofile 65536;
 events { worker_connections 32768; multi_accept on; }
 http {
