@@ -109,8 +109,9 @@ func customers(t *testing.T, s *system, p *page) {
 	// What is typed into a date depends on the browser's language.
 	p.value(fmt.Sprintf(`Object.assign(suodi.field('没有日期的订单算在'), {value: %q}).dispatchEvent(new Event('input'))`,
 		now.AddDate(0, 0, -1).UTC().Format(time.DateOnly)))
-	p.sees("4 单，¥150.00")
-	p.sees("另有 2 条不算")
+	p.sees("4 单，¥110.00") // Nothing tells the row without a number from a subtotal.
+	p.sees("另有 3 条不算")
+	p.sees("这一行如果是合计，请删掉")
 	p.sees("有 1 单的手机号带星号")
 	p.sees("1 × 没付款")
 	p.holds("orders-" + p.name)
