@@ -74,12 +74,12 @@ func customers(t *testing.T, s *system, p *page) {
 		}
 		s.ask("POST", "/v1/conversions", fmt.Sprintf(`{"order":"T%02d","customer":"V%02d","value":%d,"currency":"CNY","at":%q}`, i, i, value, now.AddDate(0, 0, -ago).UTC().Format(time.RFC3339)))
 	}
-	// The shop's table has cells above its head, a refund above its order, and merged cells.
+	// The shop's table has cells above its head, a refund above its order, and a row without a number.
 	table, err := simplifiedchinese.GB18030.NewEncoder().String(`山岚茶馆订单,,,,
 导出时间,2026-12-24,,,
 订单号,客户姓名,手机号,订单状态,实付金额
 2,王,13800138000,交易成功,-10
-2,王,+86 138–0013–8000,交易成功,60
+2,王,+86 138–0013–8000,交易成功,100
 ,,,,40
 3,李,'13900139000,待付款,99
 4,李,１３９００１３９０００,交易成功,20
@@ -109,8 +109,8 @@ func customers(t *testing.T, s *system, p *page) {
 	// What is typed into a date depends on the browser's language.
 	p.value(fmt.Sprintf(`Object.assign(suodi.field('没有日期的订单算在'), {value: %q}).dispatchEvent(new Event('input'))`,
 		now.AddDate(0, 0, -1).UTC().Format(time.DateOnly)))
-	p.sees("4 单，¥110.00") // Nothing tells the row without a number from a subtotal.
-	p.sees("另有 3 条不算")
+	p.sees("4 单，¥150.00")
+	p.sees("另有 3 条不算") // Nothing tells the row without a number from a subtotal.
 	p.sees("这一行如果是合计，请删掉")
 	p.sees("有 1 单的手机号带星号")
 	p.sees("1 × 没付款")
