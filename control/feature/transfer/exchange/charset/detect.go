@@ -40,7 +40,7 @@ func (e *AmbiguousError) Error() string {
 // is UTF-8 with invalid lines.
 func Detect(head []byte) (Encoding, error) {
 	lines := foreign(head)
-	if len(lines) == 0 {
+	if len(lines) == 0 || hasOnlyCurrencySigns(lines) {
 		return UTF8, nil
 	}
 	type reading struct {
@@ -67,6 +67,13 @@ func Detect(head []byte) (Encoding, error) {
 		}
 	}
 	return best.Encoding, nil
+}
+
+// hasOnlyCurrencySigns reports whether lines are UTF-8 with nothing else beyond ASCII. The bytes of ¥ are also those of
+// a common Chinese character, but no Chinese text consists of that alone.
+func hasOnlyCurrencySigns(lines [][]byte) bool {
+	isOther := func(r rune) bool { return r >= utf8.RuneSelf && !unicode.Is(unicode.Sc, r) }
+	return !slices.ContainsFunc(lines, func(line []byte) bool { return bytes.ContainsFunc(line, isOther) })
 }
 
 // foreign returns the lines of a text that contain non-ASCII characters, up to
