@@ -67,7 +67,8 @@ func nginx(self string) Server {
 				upstream = "upstream site { server " + s.Origin + "; keepalive 256; keepalive_requests 1000000000; }"
 				answer = nginxPasses
 			}
-			config := nginxUser() + fmt.Sprintf(`daemon off; master_process off; worker_processes 1; pid %[1]s/nginx.pid; error_log stderr crit;
+			config := nginxUser() + fmt.Sprintf(`daemon off; master_process off; worker_processes 1;
+pid %[1]s/nginx.pid; error_log stderr crit;
 worker_rlimit_nofile 65536;
 events { worker_connections 32768; multi_accept on; }
 http {
