@@ -63,7 +63,8 @@ func (c *siteConn) detach() error {
 // layerOf returns the outermost of the layers of a connection that has some methods.
 func layerOf[Layer any](conn net.Conn) (layer Layer, found bool) {
 	for {
-		if layer, found = conn.(Layer); found {
+		layer, found = conn.(Layer)
+		if found {
 			return layer, true
 		}
 		switch outer := conn.(type) {

@@ -23,7 +23,8 @@ func (l sortingListener) Accept() (net.Conn, error) {
 	}
 	c := &sortedConn{Conn: conn, sites: l.sites}
 	c.isBetween.Store(true)
-	if _, c.isTLS = conn.(tlsConn); c.isTLS {
+	_, c.isTLS = conn.(tlsConn)
+	if c.isTLS {
 		return sortedTLSConn{c}, nil
 	}
 	return c, nil

@@ -176,7 +176,8 @@ func TestClusterWorkerAnswers(t *testing.T) {
 				if got == want {
 					continue
 				}
-				if differing++; differing <= 5 {
+				differing++
+				if differing <= 5 {
 					t.Errorf("%s\n%s", visit, firstDifference(got, want))
 				}
 			}

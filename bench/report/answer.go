@@ -27,7 +27,8 @@ func pool(latencies []Latency) (worst Latency) {
 			continue
 		}
 		h, err := l.Histogram()
-		if isWhole = isWhole && err == nil; isWhole {
+		isWhole = isWhole && err == nil
+		if isWhole {
 			all.Add(h)
 		}
 	}

@@ -94,7 +94,8 @@ func (s Subject) seconds() (seconds []Interval) {
 		var second Interval
 		for _, interval := range round.Series {
 			second.add(interval)
-			if second.Seconds += interval.Seconds; second.Seconds >= nearlyOne {
+			second.Seconds += interval.Seconds
+			if second.Seconds >= nearlyOne {
 				seconds, second = append(seconds, second), Interval{}
 			}
 		}

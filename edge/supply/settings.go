@@ -144,7 +144,8 @@ func (m *settingsMaker) addNamed(
 // filterOf returns an active filter as the worker gets it, or nil if it cannot have it.
 func (m *settingsMaker) filterOf(binding *feedpb.Binding) *workerpb.Filter {
 	filter := &workerpb.Filter{Name: binding.GetFilter(), Version: binding.GetVersion(), Params: binding.GetParams()}
-	if filter.Module = m.moduleOf(binding.GetHash(), binding.GetParams()); filter.Module == nil {
+	filter.Module = m.moduleOf(binding.GetHash(), binding.GetParams())
+	if filter.Module == nil {
 		return nil
 	}
 	canary := binding.GetCanary()
@@ -152,7 +153,8 @@ func (m *settingsMaker) filterOf(binding *feedpb.Binding) *workerpb.Filter {
 		return filter
 	}
 	filter.CanaryVersion, filter.CanaryShare = canary.GetVersion(), canary.GetShare()
-	if filter.CanaryModule = m.moduleOf(canary.GetHash(), binding.GetParams()); filter.CanaryModule == nil {
+	filter.CanaryModule = m.moduleOf(canary.GetHash(), binding.GetParams())
+	if filter.CanaryModule == nil {
 		return nil
 	}
 	return filter

@@ -54,7 +54,7 @@ func (b *shardBuilder) fill(shard *workerpb.Shard, marks marker) bool {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	time.Sleep(time.Until(b.restEnds))
+	time.Sleep(time.Until(b.restEnds)) // Shards get at most half a processor, however many are asked for.
 	began := time.Now()
 	b.collect(shard, &marks)
 	shard.ExpiresAt = marks.firstOpening

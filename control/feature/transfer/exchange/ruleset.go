@@ -78,7 +78,8 @@ func (s *sorter) admit(domain link.Domain, name string, dropsRest bool) (isAdmit
 		if reasons[row] == nil && dropsRest {
 			reasons[row] = last
 		}
-		if last = reasons[row]; last != nil {
+		last = reasons[row]
+		if last != nil {
 			s.refuse(row, last)
 		}
 	}

@@ -172,7 +172,8 @@ func (s *sorter) sortLink(c *candidate) {
 		return
 	}
 	if earlier := s.setOf(c.domain).Overlapping(rule); earlier != 0 {
-		if c.isRule = s.add(c, c.rules) == nil; !c.isRule {
+		c.isRule = s.add(c, c.rules) == nil
+		if !c.isRule {
 			c.lose(overtakes(earlier))
 		}
 		return

@@ -11,7 +11,7 @@ import (
 
 // Why a redirect cannot be a rule.
 var (
-	// ErrOnlyHTTP is no loss: edges send visitors to HTTPS themselves.
+	// ErrOnlyHTTP is for a redirect to HTTPS, which edges make themselves if the cluster has ordered the certificate.
 	ErrOnlyHTTP = errors.New("is for visits without HTTPS, which edges redirect only with a certificate " +
 		"that the cluster has ordered; it is left out")
 	// ErrNotRedirect says that the server does something else, or that the words are incomplete.
