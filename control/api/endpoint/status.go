@@ -165,7 +165,7 @@ func fromRefusal(refused *state.RefusedError) *huma.ErrorModel {
 	case statepb.Refusal_REFUSAL_IN_USE:
 		return Problem(http.StatusConflict, "filter "+name+"; it can be deleted when nothing uses it")
 	case statepb.Refusal_REFUSAL_UNKNOWN_FILTER:
-		return Problem(http.StatusNotFound, "there is no filter "+name+"; POST /v1/filters/{name} pushes one")
+		return Problem(http.StatusNotFound, "there is no filter "+name+"; check its name, or push it first")
 	case statepb.Refusal_REFUSAL_KEY_REUSED:
 		return Problem(http.StatusUnprocessableEntity,
 			"the Idempotency-Key was used with a different request; use a new one")
