@@ -73,7 +73,7 @@ type Counted struct {
 // isOver has a limit count the visit, once, and reports whether the visit is over it. If it only peeks, the visit is
 // not counted.
 func (s *Slot) isOver(c *counting, peek bool) (over bool, err error) {
-	if c.Limit > 0 && c.By == "" && c.Rate() <= s.host.config.Traffic {
+	if c.Limit > 0 && (c.By == "" || s.host.config.FromOneAddress) && c.Rate() <= s.host.config.Traffic {
 		return true, nil
 	}
 	if s.host.now == nil || c.Limit == 0 {

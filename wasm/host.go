@@ -38,6 +38,8 @@ type Config struct {
 	// Traffic is a number of visits a second that there may be some day. Limits for all visits together that let no
 	// more through count as reached.
 	Traffic float64
+	// FromOneAddress says that Traffic also reaches the limits for each address or network.
+	FromOneAddress bool
 	// Now is the clock that Trip uses; nil means time.Now.
 	Now func() time.Time
 }

@@ -178,6 +178,36 @@ func (s *Set) Has(text []byte) bool {
 	return s != nil && s.texts.Has(text, s.kind == Hosts)
 }
 
+// LimitsIn returns the addresses of a network at which the list's ranges begin, and those that follow their ends.
+func (s *Set) LimitsIn(network netip.Prefix) []netip.Addr {
+	if s == nil {
+		return nil
+	}
+	first := network.Masked().Addr()
+	if first.Is4() {
+		from, _ := slices.BinarySearch(s.four, binary.BigEndian.Uint32(first.AsSlice()))
+		return within(network, s.four[from:], binary.BigEndian.AppendUint32)
+	}
+	from, _ := slices.BinarySearchFunc(s.six, words(first.As16()), func(x, y [2]uint64) int {
+		return slices.Compare(x[:], y[:])
+	})
+	return within(network, s.six[from:], func(to []byte, limit [2]uint64) []byte {
+		return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(to, limit[0]), limit[1])
+	})
+}
+
+// within returns sorted limits as addresses, up to the first that is outside a network.
+func within[T any](network netip.Prefix, limits []T, appendTo func([]byte, T) []byte) (addresses []netip.Addr) {
+	for _, limit := range limits {
+		address, _ := netip.AddrFromSlice(appendTo(nil, limit)) // It has the length of an address.
+		if !network.Contains(address) {
+			break
+		}
+		addresses = append(addresses, address)
+	}
+	return addresses
+}
+
 // HasAddress reports whether an address, IPv4 as ::ffff:a.b.c.d, is in one of the list's networks.
 func (s *Set) HasAddress(address *[16]byte) bool {
 	if s == nil {

@@ -21,6 +21,21 @@ func set(tb testing.TB, kind list.Kind, text string) *list.Set {
 	return s
 }
 
+func TestLimitsIn(t *testing.T) {
+	t.Parallel()
+	networks := set(t, list.Networks, "10.0.0.0/8\n192.0.2.7\n192.0.2.128/25\n2001:db8::5\n2001:db8:1::/64\n")
+	for network, want := range map[string]string{
+		"192.0.2.0/24":  "[192.0.2.7 192.0.2.8 192.0.2.128]",
+		"10.1.2.0/24":   "[]",
+		"2001:db8::/48": "[2001:db8::5 2001:db8::6]",
+		"2001:db9::/48": "[]",
+	} {
+		if got := fmt.Sprint(networks.LimitsIn(netip.MustParsePrefix(network))); got != want {
+			t.Errorf("%s: %s, want %s", network, got, want)
+		}
+	}
+}
+
 func TestHas(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
