@@ -242,10 +242,10 @@ func printForecast(c *command.Line, f *client.Forecast) {
 	if f.Changed > 0 {
 		text = output.Grouped(f.Changed) + " of the last " + output.Count(f.Visits, "visit") + " (" + output.Share(f.Changed, f.Visits) + ") would be handled differently"
 	}
-	c.Say("forecast: %s", text)
-	if f.Changed == 0 {
-		c.Say("  this says nothing of rules about headers, cookies or single addresses, which are not recorded")
+	if f.Changed == 0 && f.Note != "" {
+		text += ", as far as can be seen"
 	}
+	c.Say("forecast: %s", text)
 	kinds := slices.SortedFunc(maps.Keys(f.FromTo), func(a, b string) int {
 		if f.FromTo[a] != f.FromTo[b] {
 			return f.FromTo[b] - f.FromTo[a]
@@ -264,9 +264,8 @@ func printForecast(c *command.Line, f *client.Forecast) {
 		who := strings.TrimSpace(e.Platform + " " + e.Country)
 		c.Say("  for example %s → %s: %s %s", output.Printable(e.Before), output.Printable(e.After), output.Printable(who), output.Shorten(output.Printable(e.UserAgent), maxShownAgent))
 	}
-	if len(f.MissingFacts) > 0 {
-		c.Say("warning: recent visits were recorded without %s, so nobody knows how many it refuses or diverts by that; a canary would show it",
-			strings.Join(f.MissingFacts, ", "))
+	if len(f.MissingFacts) > 0 && f.Note == "" { // Older nodes do not put them into words.
+		c.Say("  note: recent visits were recorded without %s", output.Printable(strings.Join(f.MissingFacts, ", ")))
 	}
 	if f.Note != "" {
 		c.Say("  note: %s", output.Printable(f.Note))

@@ -71,6 +71,7 @@
 					{escapeControls(blamed.name)}
 				</button>
 			</p>{/if}
+		{#if forecast?.note}<p class="hint">{w().caveat(escapeControls(forecast.note))}</p>{/if}
 	{:else}
 		<h2 id="guard">{w().uncertain(version)}</h2>
 		{#each surprise.reasons as reason (reason)}<p class="second">{escapeControls(reason)}</p>{/each}

@@ -25,7 +25,8 @@
 	/** Says which version is in force, and which one is on trial or waits. */
 	function versionsOf({ current, canary, staged, edges }: Filter): string {
 		const loaded = (edges ?? []).filter((edge) => !edge.canary && edge.version === current);
-		const inForce = current ? w().inForce(current, w().onEdges(loaded.length)) : w().notInForce;
+		const where = loaded.length ? w().inForce(current, w().onEdges(loaded.length)) : w().notLoaded(current);
+		const inForce = current ? where : w().notInForce;
 		if (canary) {
 			return `${inForce}, ${w().onTrial(canary.version)}`;
 		}

@@ -132,13 +132,14 @@
 			<p>
 				{#if forecast.unavailable}{escapeControls(forecast.unavailable)}
 				{:else if !forecast.visits}{w().noVisits}
+				{:else if !forecast.changed && forecast.note}{w().recent(forecast.visits)}{w().noneSeen}
 				{:else}{w().recent(forecast.visits)}<strong>{w().differ(forecast.changed)}</strong>{/if}
 			</p>
 			{#if forecast.examples?.length}<Button kind="bare" onclick={() => (shown = !shown)}>
 					{shown ? w().hide : w().show}
 				</Button>{/if}
 		</div>
-		{#if forecast.missing_facts?.length}<p class="hint">{w().lacks(forecast.missing_facts.join(', '))}</p>{/if}
+		{#if forecast.note}<p class="hint">{w().caveat(escapeControls(forecast.note))}</p>{/if}
 		{#if shown}
 			<ul>
 				{#each forecast.examples ?? [] as example, i (i)}
