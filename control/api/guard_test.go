@@ -26,12 +26,18 @@ const (
 // visited returns a node whose edge has seen 200 visits by people in Safari, to a link that allows only browsers.
 func visited(t *testing.T) *node {
 	t.Helper()
+	return visitedBy(t, 200, func(int, *abi.Visit) {})
+}
+
+// visitedBy is the same with another number of visits, which a function changes.
+func visitedBy(t *testing.T, people int, change func(i int, v *abi.Visit)) *node {
+	t.Helper()
 	n := open(t)
 	platforms := classify.Shipped()
 	browser, _ := platforms.ByID(classify.Browser)
 	found := platforms.Weigh(&classify.Evidence{UserAgent: []byte(safari)})
 	var visits []feed.SampledVisit
-	for i := range 200 {
+	for i := range people {
 		v := abi.Visit{
 			Facts:     abi.AllFacts,
 			UserAgent: []byte(safari),
@@ -43,6 +49,7 @@ func visited(t *testing.T) *node {
 			Hash:      uint64(i*50) << 32,
 		}
 		v.Allow.Add(browser.Number)
+		change(i, &v)
 		record := make([]byte, abi.BufferSize)
 		size, err := v.Encode(record, abi.AllFacts, nil)
 		if err != nil {
@@ -162,7 +169,7 @@ func riskyChanges() map[string]riskyChange {
 			"/v1/lists/bad",
 			"198.51.0.0/18\n198.51.99.7\n",
 			"bad",
-			"refuse 65 of 200",
+			"refuse 64 of 200",
 		},
 		"undoing a repair": {
 			func(n *node) {

@@ -10,6 +10,7 @@ import (
 	"suodi/control/feature/filters/blocklist"
 	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/filters/risk"
+	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
@@ -21,6 +22,17 @@ func rehearsedPush(stage *statepb.StageFilter, candidate *staging.Candidate) *st
 	whole := proto.CloneOf(stage)
 	whole.Module = candidate.Module
 	return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: whole}}
+}
+
+// awaitForecast returns a forecast with its note in the reader's language, or nil if none is made.
+func awaitForecast(ctx context.Context, pending *staging.PendingForecast) *rollout.Forecast {
+	forecast := pending.Wait()
+	if forecast == nil || forecast.Note == "" {
+		return forecast
+	}
+	translated := *forecast
+	translated.Note = endpoint.ToReader(ctx, forecast.Note)
+	return &translated
 }
 
 // assessVersion assesses the operation that puts a version in force.

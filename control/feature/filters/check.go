@@ -100,7 +100,7 @@ func (s *Service) checkFilter(ctx context.Context, in *checkFilterInput) (*check
 	if in.Body.Recent {
 		forecast := s.stage.StartForecast(ctx, candidate)
 		defer forecast.Stop()
-		out.Body.Forecast = forecast.Wait()
+		out.Body.Forecast = awaitForecast(ctx, forecast)
 		out.Body.Forecast.Unavailable = endpoint.ToReader(ctx, out.Body.Forecast.Unavailable)
 	}
 	if in.Body.Visit != nil {

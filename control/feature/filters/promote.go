@@ -177,7 +177,7 @@ func (s *Service) checkStored(
 		forecast = s.stage.StartForecast(ctx, candidate)
 		defer forecast.Stop()
 	}
-	return s.stage.CheckImpact(ctx, candidate, forecast.Wait())
+	return s.stage.CheckImpact(ctx, candidate, awaitForecast(ctx, forecast))
 }
 
 func (s *Service) rollbackFilter(ctx context.Context, in *rollbackInput) (*filterOutput, error) {

@@ -96,7 +96,7 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 		defer forecast.Stop()
 	}
 	if in.needsImpactCheck() {
-		if err := s.stage.CheckImpact(ctx, candidate, forecast.Wait()); err != nil {
+		if err := s.stage.CheckImpact(ctx, candidate, awaitForecast(ctx, forecast)); err != nil {
 			return nil, err
 		}
 	}
@@ -119,7 +119,7 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	body.Warnings = endpoint.MistakesToReader(ctx, showRemarks(candidate.Warnings))
 	body.Warnings = append(body.Warnings, check.Finish(ctx).Warnings...)
 	if in.Forecast != neverForecast {
-		body.Forecast = forecast.Wait()
+		body.Forecast = awaitForecast(ctx, forecast)
 	}
 	return endpoint.AnswerCreated(result, body, "filters", in.Name, "versions", strconv.Itoa(body.Newest)), nil
 }

@@ -13,10 +13,14 @@ import (
 	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/raftstore"
+	"suodi/wasm/abi"
 )
 
 // runTimeout is how long the filters may take on all visits and occasions.
 const runTimeout = 15 * time.Second
+
+// leastFew is how many visits by people tell something if more than half of them are harmed.
+const leastFew = 20
 
 // Assessor assesses changes. It is safe for concurrent use.
 type Assessor struct {
@@ -48,12 +52,12 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 			aboutPlatforms = append(aboutPlatforms, lost.finding(""))
 		}
 	}
+	if c.earlier.isMadeUp || len(c.sites) > 0 {
+		c.unknown = a.Stage.UnknownEverywhere(ctx, c.after.needs&(abi.FactCountry|abi.FactASN))
+	}
 	limited, cancel := a.Stage.Within(ctx, runTimeout)
 	defer cancel()
-	found, err := c.run(limited)
-	if err == nil && len(found) == 0 {
-		found, err = c.onSites(limited)
-	}
+	found, err := firstOf(limited, c.run, c.onFew, c.onDomains, c.onSites)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -85,7 +89,15 @@ func (a *Assessor) rehearse(
 	if err != nil {
 		return nil, err
 	}
-	c := &comparison{zone: view.TimeZones(), now: a.Now(), sites: sitesOf(view, change)}
+	c := &comparison{
+		zone: view.TimeZones(), now: a.Now(), sites: sitesOf(view, change), domains: domainsOf(view, change),
+	}
+	if change.Domain != "" {
+		recent = crowd{visits: recent}.of(change.Domain).visits
+	}
+	if len(recent) >= leastFew && len(recent) < rollout.LeastPeople {
+		c.few = crowd{visits: recent, isFew: true}
+	}
 	if c.earlier, err = crowdFor(r, change, recent, view.Default); err != nil {
 		return nil, err
 	}
@@ -96,7 +108,7 @@ func (a *Assessor) rehearse(
 	if err := change.Make(ctx, rehearsal{draft, c.now}); err != nil {
 		return nil, err
 	}
-	visited := append(c.earlier.links(), c.sites...)
+	visited := slices.Concat(c.earlier.links(), c.few.links(), c.sites, c.domains)
 	edges := len(a.Stage.Backend.Edges())
 	if c.before, err = readSetup(r, visited, edges, &a.Stage.Sets); err != nil {
 		return nil, err
@@ -107,12 +119,6 @@ func (a *Assessor) rehearse(
 
 // crowdFor returns the recent visits that a change is about, or stand-ins if these are too few.
 func crowdFor(r raftstore.Reader, change Change, recent []rollout.Sample, usual link.Domain) (crowd, error) {
-	if change.Domain != "" {
-		recent = slices.DeleteFunc(
-			recent,
-			func(sample rollout.Sample) bool { return sample.Link.Domain != change.Domain },
-		)
-	}
 	if len(recent) >= rollout.LeastPeople {
 		return crowd{visits: recent}, nil
 	}
@@ -133,5 +139,36 @@ func (c *comparison) run(ctx context.Context) ([]Finding, error) {
 	if err := rollout.AddVersions(c.after.platforms, c.later.visits, needs); err != nil {
 		return nil, err
 	}
-	return c.findings(ctx)
+	c.earlier.forget(c.unknown)
+	c.later.forget(c.unknown)
+	return firstOf(ctx, c.findings, c.atExactAddresses, c.fromOneAddress, c.behindProxy)
+}
+
+// onFew returns the findings about the recent visits for which stand-ins were judged. They know what these cannot:
+// where the visitors come from, and what they ask for.
+func (c *comparison) onFew(ctx context.Context) ([]Finding, error) {
+	if len(c.few.visits) == 0 {
+		return nil, nil
+	}
+	return c.with(c.few).run(ctx)
+}
+
+// with returns the comparison for other visits.
+func (c *comparison) with(visitors crowd) *comparison {
+	other := *c
+	other.earlier, other.later = visitors, visitors
+	if c.after.platformsAt != c.before.platformsAt {
+		other.later, _ = visitors.relabel(c.before, c.after)
+	}
+	return &other
+}
+
+// firstOf returns the findings of the first trial that has any.
+func firstOf(ctx context.Context, trials ...func(context.Context) ([]Finding, error)) ([]Finding, error) {
+	for _, trial := range trials {
+		if found, err := trial(ctx); err != nil || len(found) > 0 {
+			return found, err
+		}
+	}
+	return nil, nil
 }

@@ -18,9 +18,30 @@ type comparison struct {
 	before, after *setup
 	// earlier and later are the same visits, as they are recognised before and after.
 	earlier, later crowd
-	sites          []link.Key // their home pages
+	// few are the recent visits, if there are some but stand-ins are judged first.
+	few crowd
+	// sites and domains are the keys of their home pages.
+	sites, domains []link.Key
 	zone           zoneOf
 	now            time.Time
+	// unknown are the facts that no edge knows of any visitor.
+	unknown abi.Facts
+
+	// What follows is assumed for one trial.
+
+	// places has, for a recorded address, the others that its visits may have come from.
+	places map[address][]address
+	// crowded has the recorded addresses whose visitors are taken to share one. Only these can be harmed then.
+	crowded map[address]bool
+	// headers are added to those of browsers.
+	headers map[string]string
+}
+
+// outcome is what a change does to one visit.
+type outcome struct {
+	before, after fate
+	harm          harm
+	cause         cause
 }
 
 // pair is edges before and after a change.
@@ -43,17 +64,20 @@ func (c *comparison) findings(ctx context.Context) (found []Finding, err error) 
 	if present.tipsBalance() {
 		return []Finding{present.finding(present.inAll())}, nil
 	}
-	if found, err = c.withLimitsReached(ctx); err != nil {
+	if found, err = c.withLimitsReached(ctx, c.after.rates, onceLimited); err != nil {
 		return nil, err
 	}
 	later, err := c.atLaterTimes(ctx, edges)
+	if err == nil && len(found)+len(later) == 0 && len(c.after.rates) > 0 {
+		return c.withLimitsReachedLater(ctx)
+	}
 	return append(found, later...), err
 }
 
 // withLimitsReached compares both setups under the traffic that reaches each limit, so that a change is not blamed for
 // a limit which was there before it.
-func (c *comparison) withLimitsReached(ctx context.Context) ([]Finding, error) {
-	for _, traffic := range slices.Compact(slices.Sorted(slices.Values(c.after.rates))) {
+func (c *comparison) withLimitsReached(ctx context.Context, rates []float64, occasion string) ([]Finding, error) {
+	for _, traffic := range slices.Compact(slices.Sorted(slices.Values(rates))) {
 		edges, err := c.start(ctx, traffic)
 		if err != nil {
 			return nil, err
@@ -63,18 +87,34 @@ func (c *comparison) withLimitsReached(ctx context.Context) ([]Finding, error) {
 			return nil, err
 		}
 		if limited.isHeavy() {
-			return []Finding{limited.finding(onceLimited)}, nil
+			return []Finding{limited.finding(occasion)}, nil
 		}
 	}
 	return nil, nil
 }
 
-// atLaterTimes returns the finding for the first time at which many are harmed.
-func (c *comparison) atLaterTimes(ctx context.Context, edges pair) ([]Finding, error) {
-	if c.after.needs&(abi.FactClock|abi.FactMinute) == 0 {
+// withLimitsReachedLater returns the finding about a limit that holds only at some times.
+func (c *comparison) withLimitsReachedLater(ctx context.Context) ([]Finding, error) {
+	if !c.after.readsClock() {
 		return nil, nil
 	}
-	party := &comparison{before: c.before, earlier: c.earlier.some(scouts), later: c.later.some(scouts), zone: c.zone}
+	edges, err := c.start(ctx, slices.Max(c.after.rates))
+	if err != nil {
+		return nil, err
+	}
+	found, err := c.atLaterTimes(ctx, edges)
+	return about(found, onceLimited), errors.Join(err, edges.close())
+}
+
+func (s *setup) readsClock() bool { return s.needs&(abi.FactClock|abi.FactMinute) != 0 }
+
+// atLaterTimes returns the finding for the first time at which many are harmed.
+func (c *comparison) atLaterTimes(ctx context.Context, edges pair) ([]Finding, error) {
+	if !c.after.readsClock() {
+		return nil, nil
+	}
+	party := *c
+	party.earlier, party.later = c.earlier.some(scouts), c.later.some(scouts)
 	// Times at which the same scouts are harmed, such as every night, are taken to be alike.
 	isJudged := map[[scouts]bool]bool{{}: true}
 	for _, moment := range moments(c.now, c.after.texts) {
@@ -102,15 +142,34 @@ func (c *comparison) scout(edges pair, moment time.Time) (harmed [scouts]bool) {
 	c.earlier.moveTo(moment, c.zone)
 	c.later.moveTo(moment, c.zone)
 	for i := range c.later.visits {
-		after := edges.after.decide(&c.later.visits[i])
-		if after == (fate{}) { // It passes, so what it did before does not matter.
-			continue
-		}
-		was := &c.earlier.visits[i]
-		what, _ := harmOf(edges.before.decide(was), after, c.before.isInBrowser(&was.Visit))
-		harmed[i] = what != unharmed
+		harmed[i] = c.worstFor(edges, i, scoutedPlaces).harm != unharmed
 	}
 	return harmed
+}
+
+// worstFor returns what the change does to a visit at its recorded address, unless it is harmed at one of the first
+// few other places.
+func (c *comparison) worstFor(edges pair, visit, most int) outcome {
+	recorded := c.earlier.visits[visit].Visit.IP
+	usual := c.outcomeFor(edges, visit, recorded)
+	if usual.harm != unharmed {
+		return usual
+	}
+	places := c.places[recorded]
+	for _, place := range places[:min(len(places), most)] {
+		if moved := c.outcomeFor(edges, visit, place); moved.harm != unharmed {
+			return moved
+		}
+	}
+	return usual
+}
+
+func (c *comparison) outcomeFor(edges pair, visit int, from address) (result outcome) {
+	was := &c.earlier.visits[visit]
+	result.before = edges.before.decide(was, from)
+	result.after = edges.after.decide(&c.later.visits[visit], from)
+	result.harm, result.cause = harmOf(result.before, result.after, c.before.isInBrowser(&was.Visit))
+	return result
 }
 
 // tollAt returns the harm to the visits, if they came at some time.
@@ -123,25 +182,26 @@ func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time) (
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		before, after := edges.before.decide(&earlier.visits[i]), edges.after.decide(&later.visits[i])
-		total.add(harmOf(before, after, c.before.isInBrowser(&earlier.visits[i].Visit)))
-		if before.action == abi.Deny {
-			total.refusedBefore++
+		if c.crowded == nil || c.crowded[earlier.visits[i].Visit.IP] {
+			total.count(c.worstFor(edges, i, maxPlaces))
 		}
-		if after.action == abi.Deny {
-			total.refusedAfter++
-		}
+	}
+	total.isAtMost = c.places != nil || c.crowded != nil
+	if total.harmed() > 0 {
+		filter := total.mainCause().filter
+		total.restsOnHeaders = c.before.readsHeaders[filter] || c.after.readsHeaders[filter]
 	}
 	return total, nil
 }
 
 // start returns edges, to be closed, with the limits reached that let no more than some traffic through.
 func (c *comparison) start(ctx context.Context, traffic float64) (pair, error) {
-	before, err := c.before.start(ctx, traffic)
+	under := conditions{traffic: traffic, isFromOneAddress: c.crowded != nil, headers: c.headers}
+	before, err := c.before.start(ctx, under)
 	if err != nil {
 		return pair{}, err
 	}
-	after, err := c.after.start(ctx, traffic)
+	after, err := c.after.start(ctx, under)
 	if err != nil {
 		return pair{}, errors.Join(err, before.host.Close())
 	}

@@ -18,6 +18,8 @@ type crowd struct {
 	visits []rollout.Sample
 	// isMadeUp says that there were too few recent ones, so that these stand in for them.
 	isMadeUp bool
+	// isFew says that they are too few for a fifth of them to mean much.
+	isFew bool
 }
 
 // origin is where a stand-in comes from.
@@ -27,6 +29,9 @@ var origins = []origin{
 	{"CN", "zh-CN"}, {"US", "en-US"}, {"DE", "de-DE"}, {"JP", "ja"}, {"BR", "pt-BR"}, {"IN", "en-IN"}, {"FR", "fr-FR"},
 }
 
+// firstExampleASN begins the numbers of networks that are reserved for examples.
+const firstExampleASN = 64496
+
 // standIns returns a visit of each known browser and app to a link, from various countries and addresses.
 func standIns(platforms *visit.Catalog, to link.Key) (all []rollout.Sample) {
 	for i, agent := range samples.All() {
@@ -35,7 +40,7 @@ func standIns(platforms *visit.Catalog, to link.Key) (all []rollout.Sample) {
 		_, _ = scatter.Write([]byte(agent.UserAgent)) // It never fails.
 		hash := scatter.Sum64()
 		v := abi.Visit{
-			Facts:     abi.AllFacts &^ visit.Derived,
+			Facts:     abi.AllFacts&^visit.Derived | abi.FactVisitor | abi.FactASN | abi.FactLabels,
 			UserAgent: []byte(agent.UserAgent),
 			Country:   [2]byte([]byte(from.country)),
 			Language:  []byte(from.language),
@@ -45,6 +50,7 @@ func standIns(platforms *visit.Catalog, to link.Key) (all []rollout.Sample) {
 			Path:      []byte("/" + to.Slug),
 			Hash:      hash,
 			Visitor:   hash,
+			ASN:       uint32(firstExampleASN + i%len(origins)),
 		}
 		label(platforms, &v)
 		if !v.Bot {
@@ -65,7 +71,7 @@ func label(platforms *visit.Catalog, v *abi.Visit) {
 // relabel returns the visits as they are recognised after a change of platforms, and how many lose one by it. Those
 // for which the catalogs agree keep what the edge found, which has seen all headers.
 func (c crowd) relabel(before, after *setup) (crowd, *toll) {
-	changed := crowd{visits: slices.Clone(c.visits), isMadeUp: c.isMadeUp}
+	changed := crowd{visits: slices.Clone(c.visits), isMadeUp: c.isMadeUp, isFew: c.isFew}
 	lost := newToll(c)
 	if c.isMadeUp { // Most of the known agents are apps, but most people are in browsers.
 		lost.visits = 0
@@ -112,6 +118,30 @@ func (c crowd) links() (keys []link.Key) {
 		}
 	}
 	return keys
+}
+
+// byAddress returns how many of the visits each recorded address has.
+func (c crowd) byAddress() map[address]int {
+	visits := map[address]int{}
+	for i := range c.visits {
+		visits[c.visits[i].Visit.IP]++
+	}
+	return visits
+}
+
+// forget takes from stand-ins the facts that no edge would know of them.
+func (c crowd) forget(unknown abi.Facts) {
+	if !c.isMadeUp {
+		return
+	}
+	for i := range c.visits {
+		if unknown&abi.FactCountry != 0 {
+			c.visits[i].Visit.Country = [2]byte{'Z', 'Z'}
+		}
+		if unknown&abi.FactASN != 0 {
+			c.visits[i].Visit.ASN = 0
+		}
+	}
 }
 
 // moveTo makes the visits happen at another time.

@@ -2,6 +2,7 @@
 // many visitors. It rehearses the change on a draft of the state, and runs recent visits through all filters before and
 // after it: now, with every limit reached, and at later times. It must know nothing of HTTP.
 //
-// It sees what edges record of a visit: no headers or cookies, and of an address only its network. Visits to
-// the pages of sites are made up.
+// What edges do not record of a visit is assumed, and a finding says so. A visit has no cookies and the headers that
+// its browser usually sends, without and with those of proxies. It comes from each address of its network that rules,
+// parameters or lists tell from the others. Visits to the pages of sites are made up.
 package risk

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
-	"unique"
 
 	"suodi/control/feature/filters/rollout"
 	"suodi/wasm"
@@ -17,8 +15,18 @@ import (
 // edge runs the filters of a setup in the order in which edges do.
 type edge struct {
 	*setup
-	host  *wasm.Host
-	given abi.Given
+	host    *wasm.Host
+	request rollout.UsualRequest
+}
+
+// conditions are what edges work under.
+type conditions struct {
+	// traffic, in visits a second, reaches the limits that let no more through.
+	traffic float64
+	// isFromOneAddress says that it also reaches those for each address or network.
+	isFromOneAddress bool
+	// headers are added to those of browsers.
+	headers map[string]string
 }
 
 // fate is what the filters do to a visit.
@@ -30,15 +38,17 @@ type fate struct {
 	failed string
 }
 
-// start returns an edge, to be closed. Its limits are reached by some traffic, in visits a second, or else never.
-func (s *setup) start(ctx context.Context, traffic float64) (*edge, error) {
+// start returns an edge, to be closed.
+func (s *setup) start(ctx context.Context, under conditions) (*edge, error) {
 	host, err := wasm.NewHost(wasm.Config{
 		Slots:     1,
 		Go:        true, // Whether such modules are wanted was decided when they were pushed.
 		Meter:     meter.Options{Compiled: true},
 		Trip:      wasm.NeverTrip,
 		Unlimited: true,
-		Traffic:   traffic,
+		Traffic:   under.traffic,
+
+		FromOneAddress: under.isFromOneAddress,
 	})
 	if err != nil {
 		return nil, err
@@ -46,30 +56,18 @@ func (s *setup) start(ctx context.Context, traffic float64) (*edge, error) {
 	if err := host.Install(ctx, s.plan); err != nil {
 		return nil, errors.Join(fmt.Errorf("load the filters: %w", err), host.Close())
 	}
-	return &edge{setup: s, host: host, given: abi.Given{Find: s.listed}}, nil
+	given := abi.Given{Headers: under.headers, Find: s.lists.Listed}
+	return &edge{setup: s, host: host, request: rollout.UsualRequest{Given: given}}, nil
 }
 
-// listed takes an IPv4 address for listed if any of its network is. Edges record only the network, and the address that
-// somebody blocks is often the busiest.
-func (s *setup) listed(list unique.Handle[string], text []byte, address *[16]byte) bool {
-	if address == nil || !netip.AddrFrom16(*address).Is4In6() {
-		return s.lists.Listed(list, text, address)
-	}
-	networks, neighbour := s.lists[list], *address
-	for last := range 256 {
-		neighbour[15] = byte(last)
-		if networks.HasAddress(&neighbour) {
-			return true
-		}
-	}
-	return false
-}
-
-func (e *edge) decide(sample *rollout.Sample) (result fate) {
+// decide returns the fate of a visit, if it came from some address.
+func (e *edge) decide(sample *rollout.Sample, from address) (result fate) {
 	slot := e.host.Acquire(0)
 	defer slot.Release()
 	slot.Visit = sample.Visit
-	slot.Visit.More = &e.given
+	slot.Visit.IP = from
+	e.request.Visit = &sample.Visit
+	slot.Visit.More = &e.request
 	chain := slot.Chain()
 	for place := range chain.Len() {
 		if result.meet(slot, place, chain.ParamsAt(place)) {

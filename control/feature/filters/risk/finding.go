@@ -8,6 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"suodi/control/feature/filters/rollout"
+	"suodi/wasm/abi"
 )
 
 // harm is what a change does to a visit.
@@ -42,14 +45,34 @@ type toll struct {
 	visits int
 	// isMadeUp says that stand-ins were counted.
 	isMadeUp bool
-	harms    map[harm]int
-	causes   map[cause]int
+	// isFew says that few real visits were.
+	isFew bool
+	// isAtMost says that each visit was taken to come from the worst address of its network.
+	isAtMost bool
+	// restsOnHeaders says that the main cause reads headers or cookies, which were assumed.
+	restsOnHeaders bool
+
+	harms  map[harm]int
+	causes map[cause]int
 	// refusedBefore and refusedAfter count by whichever filter.
 	refusedBefore, refusedAfter int
 }
 
 func newToll(crowd crowd) *toll {
-	return &toll{visits: len(crowd.visits), isMadeUp: crowd.isMadeUp, harms: map[harm]int{}, causes: map[cause]int{}}
+	return &toll{
+		visits: len(crowd.visits), isMadeUp: crowd.isMadeUp, isFew: crowd.isFew,
+		harms: map[harm]int{}, causes: map[cause]int{},
+	}
+}
+
+func (t *toll) count(visit outcome) {
+	t.add(visit.harm, visit.cause)
+	if visit.before.action == abi.Deny {
+		t.refusedBefore++
+	}
+	if visit.after.action == abi.Deny {
+		t.refusedAfter++
+	}
 }
 
 func (t *toll) add(what harm, why cause) {
@@ -67,9 +90,9 @@ func (t *toll) harmed() (visits int) {
 }
 
 // isHeavy reports whether more than a fifth of people are harmed. Stand-ins come from everywhere, unlike anybody's
-// visitors, so more than half of them must be.
+// visitors, so more than half of them must be, as of few visits.
 func (t *toll) isHeavy() bool {
-	if t.isMadeUp && t.harms[relabelled] == 0 {
+	if t.isFew || t.isMadeUp && t.harms[relabelled] == 0 {
 		return 2*t.harmed() > t.visits
 	}
 	return 5*t.harmed() > t.visits
@@ -97,6 +120,12 @@ func (t *toll) finding(occasion string) Finding {
 	case why.filter != "":
 		text += "; the cause is the filter " + why.filter
 	}
+	if t.isAtMost {
+		text += "; edges record only the network of an address"
+	}
+	if t.restsOnHeaders {
+		text += "; " + rollout.AssumedHeaders
+	}
 	if t.isMadeUp {
 		text += "; these visits are made up from known browsers and apps, for lack of recent ones"
 	}
@@ -107,6 +136,13 @@ func (t *toll) amount() string {
 	what := mixed
 	if len(t.harms) == 1 {
 		what = slices.Collect(maps.Keys(t.harms))[0]
+	}
+	if t.isAtMost && what == refused {
+		return fmt.Sprintf("this change may refuse up to %d of %d visits by people", t.harmed(), t.visits)
+	}
+	if t.isAtMost {
+		return fmt.Sprintf("this change may refuse, divert or fail on up to %d of %d visits by people",
+			t.harmed(), t.visits)
 	}
 	switch what {
 	case refused:
@@ -129,7 +165,18 @@ func (t *toll) mainCause() cause {
 	})
 }
 
-const onceLimited = "that happens once a limit for all visitors together is reached"
+const (
+	onceLimited        = "that happens once a limit for all visitors together is reached"
+	onceAddressLimited = "that happens if they share an address, as behind a proxy, and its limit is reached"
+)
+
+// about adds a clause to findings.
+func about(findings []Finding, clause string) []Finding {
+	for i := range findings {
+		findings[i] += Finding("; " + clause)
+	}
+	return findings
+}
 
 func at(moment time.Time) string {
 	return fmt.Sprintf("that happens at %s UTC", moment.UTC().Format("2006-01-02 15:04"))

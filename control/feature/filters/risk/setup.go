@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"suodi/control/feature/filters/namedlist"
+	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -34,13 +35,17 @@ type setup struct {
 	seesAllPaths bool
 	// rates are those of the limits that count all visits together, in visits a second.
 	rates []float64
-	// texts are the rule sets and parameters, in which dates may stand.
+	// addressRates are those of the limits for each address or network.
+	addressRates []float64
+	// readsHeaders has the names of the filters that read headers or cookies.
+	readsHeaders map[string]bool
+	// texts are the rule sets and parameters, in which dates and addresses may stand.
 	texts [][]byte
 }
 
 // readSetup returns the setup for the visits to some links.
 func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedlist.Cache) (*setup, error) {
-	s := &setup{edges: edges}
+	s := &setup{edges: edges, readsHeaders: map[string]bool{}}
 	stored, err := state.Platforms(r)
 	if err != nil {
 		return nil, err
@@ -163,9 +168,14 @@ func (s *setup) readVersion(r raftstore.Reader, name string, number uint32) ([]b
 		s.needs |= abi.AllFacts
 	}
 	s.asks = append(s.asks, manifest.Asked()...)
+	s.readsHeaders[name] = s.readsHeaders[name] || rollout.ReadsHeaders(manifest.Asked())
 	for _, count := range manifest.Counts {
-		if count.Limit > 0 && count.By == "" {
+		switch {
+		case count.Limit == 0:
+		case count.By == "":
 			s.rates = append(s.rates, count.Rate())
+		default:
+			s.addressRates = append(s.addressRates, count.Rate())
 		}
 	}
 	return state.Module(r, version.GetHash())

@@ -37,10 +37,7 @@ func (c *comparison) onSites(ctx context.Context) ([]Finding, error) {
 		return nil, nil
 	}
 	for _, home := range c.sites {
-		site := *c
-		site.earlier = pagesOf(c.before, home)
-		site.later = site.earlier
-		found, err := site.run(ctx)
+		found, err := c.with(pagesOf(c.before, home)).run(ctx)
 		if err != nil || len(found) > 0 {
 			return append(found, Finding("this is about the pages of the site "+string(home.Domain))), err
 		}

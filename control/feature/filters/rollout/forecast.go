@@ -58,6 +58,9 @@ type Forecast struct {
 	MissingFacts []string       `json:"missing_facts,omitempty" doc:"Facts that the new version uses but the recorded visits lack: decisions that depend on them cannot be forecast."`
 	Note         string         `json:"note,omitempty" doc:"Limits of the forecast."`
 	Unavailable  string         `json:"unavailable,omitempty" doc:"Why there is no forecast."`
+
+	// IsAssumed says that the version surprises only because of the headers that visits were assumed to have.
+	IsAssumed bool `json:"-"`
 }
 
 // RuleMatch is how many visits a rule decided.

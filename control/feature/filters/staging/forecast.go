@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"suodi/control/feature/filters/rollout"
@@ -70,13 +71,13 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 	if err != nil {
 		return nil, err
 	}
-	// Both versions may look things up in named lists, which a recorded visit does not bring along.
+	// Both versions may look things up in named lists, and read headers: a recorded visit brings neither along.
 	lists, err := s.Lists(ctx, slices.Concat(active.Asks(), candidate.Asks()))
 	if err != nil {
 		return nil, err
 	}
 	for i := range visits {
-		visits[i].More = &abi.Given{Find: lists.Listed}
+		visits[i].More = &rollout.UsualRequest{Given: abi.Given{Find: lists.Listed}, Visit: &visits[i]}
 	}
 	before, after, err := s.runBoth(ctx, active, candidate, visits)
 	if err != nil {
@@ -87,6 +88,7 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 	ofVisitor := candidate.needs &^ abi.FactLink
 	forecast := rollout.Compare(visits, before, after, ofVisitor, active.platformID)
 	if len(visits) > 0 {
+		forecast.Note = strings.Join(caveats(active, candidate, forecast.MissingFacts), "; ")
 		forecast.MissingFacts = withUnrecorded(forecast.MissingFacts, candidate.Asks())
 	}
 	if candidate.Rules != nil {
@@ -96,10 +98,26 @@ func (s *Stage) forecast(ctx context.Context, candidate *Candidate) (*rollout.Fo
 		}
 		addCounts(forecast.Rules, active.manifest, s.talliesOf(candidate.Name, active.number))
 	}
-	if active.outsideChain {
-		forecast.Note = "the filter is not in the chain: it runs only where it is bound by name, but this forecast is based on visits to all links"
+	if forecast.Surprises() && rollout.ReadsHeaders(slices.Concat(active.Asks(), candidate.Asks())) {
+		forecast.IsAssumed, err = s.isCalmWithoutHeaders(ctx, active, candidate, visits, &abi.Given{Find: lists.Listed})
 	}
-	return &forecast, nil
+	return &forecast, err
+}
+
+// isCalmWithoutHeaders reports whether a candidate is no surprise for visits that have only what edges recorded.
+func (s *Stage) isCalmWithoutHeaders(
+	ctx context.Context, active *Active, candidate *Candidate, visits []abi.Visit, lists abi.More,
+) (bool, error) {
+	bare := slices.Clone(visits)
+	for i := range bare {
+		bare[i].More = lists
+	}
+	before, after, err := s.runBoth(ctx, active, candidate, bare)
+	if err != nil {
+		return false, err
+	}
+	forecast := rollout.Compare(bare, before, after, 0, active.platformID)
+	return !forecast.Surprises(), nil
 }
 
 // runBoth returns what the active version and a candidate decide about some visits.
@@ -122,7 +140,7 @@ func (s *Stage) runBoth(
 func withUnrecorded(missing []string, asks []abi.Ask) []string {
 	for _, ask := range asks {
 		fact := ask.From + " " + ask.Name
-		if (ask.From == "header" || ask.From == "cookie") && !slices.Contains(missing, fact) {
+		if rollout.IsHeader(ask) && !slices.Contains(missing, fact) {
 			missing = append(missing, fact)
 		}
 	}

@@ -24,7 +24,8 @@ func (e *RiskyChangeError) Error() string { return e.Reason }
 
 // CheckImpact returns a RiskyChangeError if a candidate would refuse or divert a large part of the visitors, if it was
 // halted as a canary, or if edges that have visits do not tell. Without enough visits, or without a forecast, known
-// browsers and apps stand for the visitors.
+// browsers and apps stand for the visitors. What rests only on assumed headers is left to package risk, which
+// stops no script.
 func (s *Stage) CheckImpact(ctx context.Context, candidate *Candidate, forecast *rollout.Forecast) error {
 	halted, err := s.HaltReason(ctx, candidate)
 	if err != nil {
@@ -45,7 +46,7 @@ func (s *Stage) CheckImpact(ctx context.Context, candidate *Candidate, forecast 
 		risk.Reason = fmt.Sprintf(
 			"this version of %s would refuse %d of %d known browsers and apps, by which it was judged because there are few recent visits",
 			name, forecast.Refused, forecast.Known)
-	case forecast.Surprises():
+	case forecast.Surprises() && !forecast.IsAssumed:
 		risk.Reason = fmt.Sprintf("this version of %s would refuse or divert %d of the last %d visits by people",
 			name, forecast.Diverted, forecast.People)
 	case halted != "":

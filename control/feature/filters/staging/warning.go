@@ -100,7 +100,7 @@ func hasLinkFor(r raftstore.Reader, domains []state.Domain, path string) (bool, 
 
 // warnOfUnknownFacts warns of facts that a candidate needs and that come from a database which no edge has.
 func (s *Stage) warnOfUnknownFacts(ctx context.Context, candidate *Candidate) []Remark {
-	unknown := s.unknownEverywhere(ctx, candidate.needs&(abi.FactCountry|abi.FactASN))
+	unknown := s.UnknownEverywhere(ctx, candidate.needs&(abi.FactCountry|abi.FactASN))
 	var warnings []Remark
 	if unknown&abi.FactCountry != 0 {
 		warnings = append(warnings, Remark{
@@ -117,9 +117,9 @@ func (s *Stage) warnOfUnknownFacts(ctx context.Context, candidate *Candidate) []
 	return warnings
 }
 
-// unknownEverywhere returns those of some facts that no connected edge knows, as far as a few of them say. If one does
+// UnknownEverywhere returns those of some facts that no connected edge knows, as far as a few of them say. If one does
 // not answer, it returns none.
-func (s *Stage) unknownEverywhere(ctx context.Context, facts abi.Facts) abi.Facts {
+func (s *Stage) UnknownEverywhere(ctx context.Context, facts abi.Facts) abi.Facts {
 	edges := s.answeringEdges()
 	if facts == 0 || len(edges) == 0 {
 		return 0

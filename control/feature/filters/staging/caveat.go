@@ -1,0 +1,34 @@
+package staging
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"suodi/control/feature/filters/namedlist"
+	"suodi/control/feature/filters/rollout"
+	"suodi/wasm/abi"
+)
+
+// caveats returns what a forecast cannot see, as clauses. Lacking are the facts that no recorded visit has.
+func caveats(active *Active, candidate *Candidate, lacking []string) (clauses []string) {
+	if len(lacking) > 0 {
+		clauses = append(clauses, fmt.Sprintf("recent visits were recorded without %s", strings.Join(lacking, ", ")))
+	}
+	if rollout.ReadsHeaders(slices.Concat(active.Asks(), candidate.Asks())) {
+		clauses = append(clauses, rollout.AssumedHeaders)
+	}
+	if (active.manifest.Facts()|candidate.needs)&abi.FactIP != 0 {
+		clauses = append(clauses,
+			"edges record only the network of an address, so rules about single addresses are not counted correctly")
+	}
+	isLimit := func(count abi.Counted) bool { return count.Limit > 0 }
+	if slices.ContainsFunc(namedlist.ManifestOf(candidate.Manifest).Counts, isLimit) {
+		clauses = append(clauses, "limits are taken as not reached")
+	}
+	if active.outsideChain {
+		clauses = append(clauses, "the filter is not in the chain: it runs only where it is bound by name, "+
+			"but this forecast is based on visits to all links")
+	}
+	return clauses
+}
