@@ -50,7 +50,7 @@ func (q *Queue) Provide(count, size int) (*Buffers, error) {
 	if b.ring, err = mapMemory(count * int(unsafe.Sizeof(buffer{}))); err != nil {
 		return nil, err
 	}
-	if b.memory, err = mapMemory(count * size); err != nil {
+	if b.memory, err = mapMemory(count * b.stride()); err != nil {
 		return nil, err
 	}
 	b.list = unsafe.Slice((*buffer)(unsafe.Pointer(&b.ring[0])), count)
@@ -65,6 +65,13 @@ func (q *Queue) Provide(count, size int) (*Buffers, error) {
 	return b, nil
 }
 
+// cacheLine is the size of a line of a processor's caches, in bytes.
+const cacheLine = 64
+
+// stride is the distance between two buffers. Most get only a few hundred bytes: at a power of two, all of those would
+// compete for the same few sets of the processor's caches.
+func (b *Buffers) stride() int { return b.size + cacheLine }
+
 func mapMemory(size int) ([]byte, error) {
 	b, err := unix.Mmap(-1, 0, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANONYMOUS|unix.MAP_PRIVATE)
 	return b, os.NewSyscallError("mmap", err)
@@ -75,7 +82,7 @@ func (b *Buffers) Bytes(c Completion) []byte {
 	if c.flags&hasBuffer == 0 || c.Result <= 0 {
 		return nil
 	}
-	return b.memory[int(c.flags>>bufferShift)*b.size:][:c.Result]
+	return b.memory[int(c.flags>>bufferShift)*b.stride():][:c.Result]
 }
 
 // Return returns a completion's buffer, if it has one, to the kernel.
@@ -89,7 +96,7 @@ func (b *Buffers) Return(c Completion) {
 // put appends a buffer to the ring.
 func (b *Buffers) put(id uint16) {
 	at := &b.list[int(b.tail)&(len(b.list)-1)]
-	at.address, at.length = pointer(&b.memory[int(id)*b.size]), uint32(b.size)
+	at.address, at.length = pointer(&b.memory[int(id)*b.stride()]), uint32(b.size)
 	if at != &b.list[0] {
 		at.id = id
 	} else {
