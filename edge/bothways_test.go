@@ -1,6 +1,7 @@
 package edge_test
 
 import (
+	"crypto/tls"
 	"encoding/json"
 	"io"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge"
+	"suodi/edge/cert"
 )
 
 // streams are what clients send on one connection each. Some of it is answered on the loop that
@@ -158,8 +160,40 @@ func converse(t *testing.T, server *edge.Server, pieces ...string) string {
 		}
 	}
 	_ = conn.(*net.TCPConn).CloseWrite()
+	return readAnswers(conn)
+}
+
+// readAnswers returns all that an edge sends, without what differs from time to time.
+func readAnswers(conn net.Conn) string {
 	answer, _ := io.ReadAll(conn) // a reset after the answer is no difference
 	return secrets.ReplaceAllString(dates.ReplaceAllString(string(answer), "Date: now"), "")
+}
+
+// Over TLS too, loops answer what the HTTP server answers.
+func TestClusterBothWaysOverTLS(t *testing.T) {
+	t.Parallel()
+	answers := map[string]string{}
+	for _, way := range []string{edge.IOUringOff, edge.IOUringAuto} {
+		server := openSite(t, func(c *edge.Config) {
+			c.IOUring, c.TLS, c.Certificates = way, "127.0.0.1:0", []cert.Pair{certificate(t, t.TempDir())}
+		})
+		newRichLinks(t, server)
+		for name, stream := range streams() {
+			conn := tls.Client(dial(t, server.TLSAddress()), &tls.Config{InsecureSkipVerify: true})
+			check(t, conn.HandshakeContext(t.Context()))
+			_, _ = io.WriteString(conn, stream) // The edge may close the connection after a part.
+			_ = conn.CloseWrite()
+			got := readAnswers(conn)
+			if way == edge.IOUringOff {
+				answers[name] = got
+			} else if got != answers[name] {
+				t.Errorf("%s is answered\n%s\ninstead of\n%s", name, got, answers[name])
+			}
+		}
+	}
+	if !strings.HasPrefix(answers["one"], "HTTP/1.1 302") {
+		t.Errorf("a visit is answered %q", answers["one"])
+	}
 }
 
 // netHTTPDiffers are the streams that net/http reads in another way than fasthttp, with the statuses at its door.

@@ -17,6 +17,7 @@ import (
 	"github.com/pires/go-proxyproto"
 
 	"suodi/control/protocol/feed"
+	"suodi/edge/wire/secured"
 )
 
 // protocolConsole marks connections for the console, so that the HTTP server passes them to the
@@ -48,8 +49,8 @@ type consoleListener struct {
 
 func (l consoleListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
-	if secured, ok := conn.(tlsConn); ok {
-		return &consoleConn{secured, l.names}, err
+	if encrypted, ok := conn.(tlsConn); ok {
+		return &consoleConn{encrypted, l.names}, err
 	}
 	return conn, err
 }
@@ -71,18 +72,22 @@ func (c *consoleConn) NetConn() net.Conn { return c.tlsConn }
 
 // SetIdle is ring.Handed's.
 func (c *consoleConn) SetIdle(idle bool) {
-	if secured, ok := c.tlsConn.(*securedConn); ok {
-		secured.SetIdle(idle)
+	if handed, ok := c.tlsConn.(*secured.Conn); ok {
+		handed.SetIdle(idle)
 	}
 }
 
 // ConnectionState reports the protocol by which the HTTP server selects a handler.
 func (c *consoleConn) ConnectionState() tls.ConnectionState {
 	state := c.tlsConn.ConnectionState()
-	if c.names()[strings.ToLower(state.ServerName)] {
+	if isForConsole(state, c.names()) {
 		state.NegotiatedProtocol = protocolConsole
 	}
 	return state
+}
+
+func isForConsole(state tls.ConnectionState, names map[string]bool) bool {
+	return names[strings.ToLower(state.ServerName)]
 }
 
 // consoleProxy forwards requests to the console to the API.

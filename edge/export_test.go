@@ -2,7 +2,6 @@ package edge
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"log/slog"
 	"net"
@@ -129,11 +128,6 @@ func PacedListener(l net.Listener, logger *slog.Logger) net.Listener {
 	paced := newRetryListener(l, logger)
 	paced.paced = true
 	return paced
-}
-
-// SecuredListener decrypts the connections of a loop.
-func SecuredListener(l net.Listener, config *tls.Config) net.Listener {
-	return securedListener{l, config}
 }
 
 // AnswerOnLoop answers what a connection has received as a loop of io_uring does, and returns what it leaves.

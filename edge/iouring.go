@@ -2,15 +2,17 @@ package edge
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
-	"time"
 
 	"github.com/valyala/fasthttp"
 
+	"suodi/edge/cert"
 	"suodi/edge/limit"
 	"suodi/edge/wire"
 	"suodi/edge/wire/ring"
+	"suodi/edge/wire/secured"
 )
 
 // The values of Config.IOUring.
@@ -63,14 +65,10 @@ func (s *Server) accepting(raw *net.Listener, service *ring.Service) (l net.List
 	return wire.Conns(newRetryListener(*raw, s.config.Logger)), false
 }
 
-// tlsPatience is how long a goroutine waits for the next request on a TLS connection: returning one to
-// its loop and back takes longer than other visits to wake a goroutine.
-const tlsPatience = time.Second
-
 // plainService makes the loops answer visits on plain connections.
 func (s *Server) plainService() *ring.Service {
 	service := s.service()
-	service.Answerer = s.newOnLoop
+	service.Answerer = func(loop int) ring.Answerer { return s.newOnLoop(loop) }
 	service.Admit = func(peer net.Addr) (refusal []byte, admitted bool) {
 		switch admitted, overAddress := s.connections.Admit(limit.AddressOf(peer)); {
 		case admitted:
@@ -83,15 +81,29 @@ func (s *Server) plainService() *ring.Service {
 	return service
 }
 
-// tlsService makes TLS connections wait in the loops.
+// tlsService makes the loops do handshakes, and answer visits on TLS connections.
 func (s *Server) tlsService() *ring.Service {
 	service := s.service()
-	service.Patience = tlsPatience
+	service.Answerer = func(loop int) ring.Answerer {
+		answerer := s.newOnLoop(loop)
+		answerer.request.TLS = true
+		return answerer
+	}
+	config := secured.Config{TLS: s.certs.TLS(), IsForAnswerer: s.isForVisits, Logger: s.config.Logger}
+	service.Layer = config.Layer
 	service.Admit = func(peer net.Addr) (refusal []byte, admitted bool) {
 		admitted, _ = s.connections.Admit(limit.AddressOf(peer))
 		return nil, admitted // a response would need a handshake first
 	}
 	return service
+}
+
+// isForVisits reports whether a connection carries visits in HTTP/1.1. The HTTP server passes the others on.
+func (s *Server) isForVisits(state tls.ConnectionState) bool {
+	if s.config.Console != "" && isForConsole(state, s.replica.ConsoleNames()) {
+		return false
+	}
+	return state.NegotiatedProtocol != cert.ProtocolHTTP2 && state.NegotiatedProtocol != cert.ProtocolChallenge
 }
 
 func (s *Server) service() *ring.Service {

@@ -1,23 +1,17 @@
 package edge_test
 
 import (
-	"crypto/tls"
 	"errors"
 	"log/slog"
-	"net"
 	"net/http"
 	"runtime"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 
 	"suodi/edge"
-	"suodi/edge/wire"
-	"suodi/edge/wire/ring"
 )
 
 // forbidRing makes the kernel deny io_uring to this thread, as containers' seccomp
@@ -54,53 +48,5 @@ func TestClusterForbiddenRing(t *testing.T) {
 	})
 	if !errors.Is(err, unix.EPERM) || other != nil {
 		t.Errorf("with io_uring on: %v", err)
-	}
-}
-
-// countingListener counts accepted connections.
-type countingListener struct {
-	net.Listener
-	accepted atomic.Int64
-}
-
-func (l *countingListener) Accept() (net.Conn, error) {
-	conn, err := l.Listener.Accept()
-	if err == nil {
-		l.accepted.Add(1)
-	}
-	return conn, err
-}
-
-// A TLS connection returns to its loop after each visit, and the next one continues it.
-func TestClusterTLSOnLoop(t *testing.T) {
-	t.Parallel()
-	loops, err := ring.Open(1)
-	check(t, err)
-	tcp, err := wire.Listen(t.Context(), "127.0.0.1:0")
-	check(t, err)
-	l, err := loops.Listen(tcp, &ring.Service{ // whose goroutines have no patience
-		Admit: func(net.Addr) ([]byte, bool) { return nil, true }, Leave: func(net.Addr) {},
-		FirstTimeout: time.Hour, IdleTimeout: time.Hour, WriteTimeout: time.Hour,
-	})
-	check(t, err)
-	pair := certificate(t, t.TempDir())
-	own, err := tls.LoadX509KeyPair(pair.Certificate, pair.Key)
-	check(t, err)
-	counting, visits := &countingListener{Listener: l}, newSite(t).HTTP()
-	served := make(chan struct{})
-	go func() {
-		defer close(served)
-		_ = visits.Serve(edge.SecuredListener(counting, &tls.Config{Certificates: []tls.Certificate{own}}))
-	}()
-	t.Cleanup(func() { check(t, loops.Close()); <-served })
-	client := tls.Client(dial(t, l.Addr().String()), &tls.Config{InsecureSkipVerify: true})
-	const times = 5
-	for range times {
-		if r := ask(t, client, "/plain"); r.StatusCode != http.StatusFound {
-			t.Errorf("a visit gets %d", r.StatusCode)
-		}
-	}
-	if n := counting.accepted.Load(); n != times {
-		t.Errorf("%d visits came from the loop %d times", times, n)
 	}
 }

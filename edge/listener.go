@@ -18,6 +18,7 @@ import (
 	"suodi/edge/limit"
 	"suodi/edge/wire"
 	"suodi/edge/wire/ring"
+	"suodi/edge/wire/secured"
 )
 
 // listeners are an edge's listening sockets.
@@ -114,14 +115,15 @@ func (s *Server) visitListeners() []net.Listener {
 	var all []net.Listener
 	if s.listen.tls != nil { // first: plain visits, which may be answered from then on, ask for its address
 		raw, loops := s.limitedListener(&s.listen.tls, refuseSilently, s.tlsService())
-		secured := tls.NewListener(raw, s.certs.TLS())
-		if loops {
-			secured = securedListener{raw, s.certs.TLS()}
+		var decrypted net.Listener = secured.Listener{Listener: raw}
+		if !loops {
+			// Half of the time for the handshake is left for the visitor's part of it.
+			decrypted = tls.NewListener(secured.InTurns(raw, s.config.ReadTimeout/2), s.certs.TLS())
 		}
 		if s.config.Console != "" {
-			secured = consoleListener{secured, s.replica.ConsoleNames}
+			decrypted = consoleListener{decrypted, s.replica.ConsoleNames}
 		}
-		all = append(all, secured)
+		all = append(all, decrypted)
 	}
 	plain, _ := s.limitedListener(&s.listen.edge, refusePlain, s.plainService())
 	return append(all, plain)

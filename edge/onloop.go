@@ -10,7 +10,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"suodi/edge/limit"
-	"suodi/edge/wire/ring"
 )
 
 // onLoop is the door of a loop of io_uring. It answers visits on the loop's own goroutine, which receives and sends for
@@ -39,7 +38,7 @@ type redirectHead struct {
 // slotsPerLoop spreads the loops over the slots that visits run in.
 const slotsPerLoop = 4
 
-func (s *Server) newOnLoop(loop int) ring.Answerer {
+func (s *Server) newOnLoop(loop int) *onLoop {
 	o := &onLoop{server: s, redirectHeads: map[int]*redirectHead{}}
 	o.reader = bufio.NewReaderSize(&o.received, maxHead)
 	o.request.Affinity = uint64(slotsPerLoop * loop)

@@ -89,7 +89,7 @@ func (l *loop) receive(c *Conn) {
 			l.stopReceiving(c)
 		}
 		return
-	case late || c.attended && !c.in.wanted:
+	case late || c.attended && !c.in.wanted || c.mustWait():
 		return
 	}
 	c.in.wanted, c.in.pending = false, true
@@ -179,7 +179,7 @@ func (l *loop) received(c *Conn, done uring.Completion) bool {
 	}
 	if done.Result > 0 && !c.attended && !c.closed.Load() {
 		c.in.pending = more
-		return l.answer(c, l.buffers.Bytes(done))
+		return l.take(c, l.buffers.Bytes(done))
 	}
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()

@@ -1,7 +1,6 @@
 package ring
 
 import (
-	"net"
 	"sync/atomic"
 	"time"
 )
@@ -13,47 +12,75 @@ const youngTimeout = 5 * time.Second
 // maxSpare is how many empty buffers a loop keeps.
 const maxSpare = 2 * maxBatch
 
-// answer answers what a connection has sent that no goroutine has, or hands it over. It reports whether
-// the connection needs nothing more.
+// take handles what a connection has sent that no goroutine has. It reports whether the connection needs
+// nothing more.
+func (l *loop) take(c *Conn, received []byte) bool {
+	if c.stage() != Established {
+		l.lineUp(c, received)
+		return false
+	}
+	return l.answer(c, received)
+}
+
+// answer answers what a connection has sent, or hands it over. It reports whether the connection needs
+// nothing more.
 func (l *loop) answer(c *Conn, received []byte) bool {
 	service, now := c.listener.service, l.clock.now.Load()
-	answered, closing := 0, false
-	if answerer := c.listener.answerers[l.number]; answerer != nil {
-		out, together := c.out.waiting, l.canSendNow(c)
-		switch {
-		case together:
-			out = l.next.memory[len(l.next.memory):]
-		case out == nil:
-			out = l.buffer()
-		}
-		if !c.out.unsent() {
-			c.out.until = 0
-		}
-		if out, answered, closing = answerer.Answer(c, received, out); answered > 0 {
-			c.out.until = max(c.out.until, now+int64(service.WriteTimeout))
-			c.asked, c.in.deadline, c.in.expired = true, now+int64(service.IdleTimeout), false
-			l.checkBy(c, c.in.deadline)
-			if together && answered == len(received) && !closing {
-				l.sendNow(c, out)
-				return true
-			}
-			if together {
-				out = append(l.buffer(), out...)
-			}
-			c.out.waiting = out
-		} else if c.out.waiting == nil && !together {
-			l.keep(out)
-		}
-	}
-	c.steady = answered == len(received)
+	out, together := c.out.waiting, l.canSendNow(c)
 	switch {
-	case closing:
+	case together:
+		out = l.next.memory[len(l.next.memory):]
+	case out == nil:
+		out = l.buffer()
+	}
+	if !c.out.unsent() {
+		c.out.until = 0
+	}
+	reply := l.ask(c, received, out)
+	if reply.HasAnswered {
+		c.asked, c.in.deadline, c.in.expired = true, now+int64(service.IdleTimeout), false
+		l.checkBy(c, c.in.deadline)
+	}
+	switch {
+	case len(reply.Out) > len(out):
+		c.out.until = max(c.out.until, now+int64(service.WriteTimeout))
+		if together && !reply.Leaves && !reply.Closes {
+			l.sendNow(c, reply.Out)
+			return true
+		}
+		c.out.waiting = reply.Out
+		if together {
+			c.out.waiting = append(l.buffer(), reply.Out...)
+		}
+	case c.out.waiting == nil && !together:
+		l.keep(out)
+	}
+	c.steady = reply.HasAnswered && !reply.Leaves
+	switch {
+	case reply.Closes:
 		_ = c.Close()
-	case answered < len(received):
-		c.in.rest = append(c.in.rest, received[answered:]...)
+	case reply.Leaves:
+		c.in.rest = append(c.in.rest, received[reply.Taken:]...)
 		l.hand(c)
 	}
 	return false
+}
+
+// ask gives received bytes to the connection's channel, or without one to the loop's Answerer.
+func (l *loop) ask(c *Conn, received, out []byte) Reply {
+	if c.channel == nil {
+		response, answered, closing := c.listener.answerers[l.number].Answer(c, received, out)
+		return Reply{
+			Out: response, Taken: answered, HasAnswered: answered > 0,
+			Closes: closing, Leaves: answered < len(received),
+		}
+	}
+	before := c.channel.Stage()
+	reply := c.channel.Receive(received, out)
+	if c.channel.Stage() != before {
+		l.renew(c)
+	}
+	return reply
 }
 
 // buffer returns an empty buffer.
@@ -81,13 +108,22 @@ func (l *loop) attend(c *Conn) {
 	case !c.in.expired:
 	case c.asked || c.listener.closed.Load():
 		_ = c.Close()
-	case c.listener.answerers[l.number] != nil:
-		c.out.waiting = c.listener.answerers[l.number].Dismiss(c, l.buffer())
+	default:
+		c.out.waiting = l.dismissal(c)
 		c.out.until = l.clock.now.Load() + int64(c.listener.service.WriteTimeout)
 		_ = c.Close()
-	default: // the goroutine's first Read fails at once
-		l.hand(c)
 	}
+}
+
+// dismissal returns what is to be sent on a connection whose first request has not come in time.
+func (l *loop) dismissal(c *Conn) []byte {
+	switch {
+	case c.channel != nil:
+		return c.channel.Dismiss(c.out.waiting)
+	case c.listener.layers != nil: // nothing can be said before a handshake
+		return nil
+	}
+	return c.listener.answerers[l.number].Dismiss(c, l.buffer())
 }
 
 // hand gives a connection to a goroutine.
@@ -108,7 +144,6 @@ func (l *loop) takeBack(c *Conn) {
 	c.attended = false
 	now := l.clock.now.Load()
 	c.in.idle, c.in.parked, c.in.wanted = false, false, false
-	c.in.stay()
 	c.in.deadline, c.in.expired = now+int64(c.listener.service.IdleTimeout), false
 	if c.out.unsent() {
 		c.out.until = min(c.out.until, now+int64(c.listener.service.WriteTimeout))
@@ -170,28 +205,24 @@ func (s *session) SetIdle(idle bool) {
 
 // Close returns an idle connection to its loop and closes others.
 func (s *session) Close() error {
-	if s.Return(nil) || !s.ended.CompareAndSwap(false, true) {
+	if s.Return() || !s.ended.CompareAndSwap(false, true) {
 		return nil
 	}
 	return s.Conn.Close()
 }
 
 // Return implements Handed.
-func (s *session) Return(state any) bool {
+func (s *session) Return() bool {
 	s.in.mu.Lock()
 	idle := s.in.parked && !s.in.closed
 	s.in.mu.Unlock()
 	if !idle || !s.ended.CompareAndSwap(false, true) {
 		return false
 	}
-	s.state = state
 	s.returned.Store(true)
 	s.loop.mark(s.Conn)
 	return true
 }
 
-// State implements Handed.
-func (s *session) State() any { return s.state }
-
-// Lasting implements Handed.
-func (s *session) Lasting() net.Conn { return s.Conn }
+// Channel implements Handed.
+func (s *session) Channel() Channel { return s.channel }

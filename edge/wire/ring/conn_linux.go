@@ -33,8 +33,8 @@ type Conn struct {
 	detached  atomic.Pointer[detached] // nil: the loop serves it
 
 	// Used by the goroutine that has it.
-	first int64 // when the first request must be complete, for the next SetReadDeadline
-	state any   // see Handed
+	first   int64   // when the first request must be complete, for the next SetReadDeadline
+	channel Channel // nil: the Service has no Layer, or nothing has been received
 
 	marked atomic.Bool // it is in the loop's list of marked connections
 	next   *Conn       // the next one in that list
@@ -43,6 +43,7 @@ type Conn struct {
 	enrolled, gone       bool
 	attended             bool   // a goroutine has it; otherwise only the loop uses it
 	admitted             bool   // by the listener's Service
+	isInLine             bool   // what it has sent waits for the next step of its handshake
 	asked                bool   // it has sent a request
 	steady               bool   // the loop has answered the last one
 	sentIn               uint32 // the last call that sent a response with sendNow
@@ -55,7 +56,7 @@ func newConn(l *loop, fd int, listener *Listener) *Conn {
 	c.setRemote(&listener.peer)
 	c.in.init()
 	c.out.init()
-	c.first, c.in.leaveAt = never, never
+	c.first = never
 	c.watched.Store(never)
 	return c
 }

@@ -15,6 +15,9 @@
 // Accept together with the connection. When the goroutine that serves it has answered and says so
 // (SetIdle), the next Read fails and Close returns the connection to the loop.
 //
+// A Service may have a Layer, such as TLS, which then gets the bytes first. Connections in its handshake wait in
+// two lines, those that have begun before new ones, and the loop answers established ones between any two steps.
+//
 // A connection whose last request the loop has answered keeps one request that receives repeatedly, and
 // its responses are sent together with those of others, without a result for each. If one does not fit the
 // socket buffer, the connection waits like any other.
@@ -33,12 +36,13 @@
 //
 // While an Answerer runs, the loop's other connections wait. A loop answers what one system call has
 // returned, bufferCount buffers at most, before it sends. Connections that arrive, expire or are closed
-// together are handled some at a time, with others in between.
+// together are handled some at a time, with others in between. A step of a handshake delays them by its
+// own time, but a flood of handshakes takes no more than half of a loop that has other work.
 //
-// Files: service (what the loops' user provides), loops (all loops, and their clock), loop (one of
+// Files: service and layer (what the loops' user provides), loops (all loops, and their clock), loop (one of
 // them), table (a loop's connections and their deadlines), advance (requests and their results),
-// attend (connections without a goroutine, and handing them over), together (their responses), conn with inbound and outbound,
-// detach (taking a connection off its loop), listener with accept.
+// attend (connections without a goroutine, and handing them over), together (their responses), handshake (their
+// lines), conn with inbound and outbound, detach (taking a connection off its loop), listener with accept.
 //
 // # What differs from net's connections
 //

@@ -22,9 +22,6 @@ type inbound struct {
 	into     []byte // the waiting reader's buffer; nil: none
 	got      int    // bytes received into it
 	rest     []byte // received data that did not fit, or had no reader
-
-	leaveAt int64 // when an idle reader leaves; never: none does
-	tired   bool  // leaveAt has passed
 }
 
 func (in *inbound) read(c *Conn, p []byte) (int, error) {
@@ -39,13 +36,12 @@ func (in *inbound) read(c *Conn, p []byte) (int, error) {
 			if in.rest = in.rest[n:]; len(in.rest) == 0 {
 				in.rest = nil
 			}
-			in.stay()
 			return n, nil
 		}
 		if in.failed != nil || len(p) == 0 {
 			return 0, in.failed
 		}
-		if in.idle && in.leaves(c) {
+		if in.idle {
 			in.parked = true
 			return 0, errIdle
 		}
@@ -58,44 +54,8 @@ func (in *inbound) read(c *Conn, p []byte) (int, error) {
 		in.into = nil
 		if n := in.got; n > 0 {
 			in.got = 0
-			in.stay()
 			return n, nil
 		}
-	}
-}
-
-// leaves reports whether an idle connection has had no data for as long as its reader waits.
-func (in *inbound) leaves(c *Conn) bool {
-	patience := int64(c.listener.service.Patience)
-	if patience == 0 || in.tired {
-		return true
-	}
-	if in.leaveAt == never {
-		in.leaveAt = c.loop.clock.now.Load() + patience
-		c.checkBy(in.leaveAt)
-	}
-	return false
-}
-
-// stay makes readers wait again.
-func (in *inbound) stay() { in.leaveAt, in.tired = never, false }
-
-// alarm returns when a reader leaves or fails.
-func (in *inbound) alarm() int64 {
-	in.mu.Lock()
-	leaveAt := in.leaveAt
-	in.mu.Unlock()
-	return min(leaveAt, in.direction.alarm())
-}
-
-// expire wakes a reader whose time is over.
-func (in *inbound) expire(now int64) {
-	in.direction.expire(now)
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	if in.leaveAt <= now {
-		in.leaveAt, in.tired = never, true
-		in.changed.Broadcast()
 	}
 }
 

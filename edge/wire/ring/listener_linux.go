@@ -21,7 +21,8 @@ type Listener struct {
 	mu         sync.Mutex // held while fd is used outside the loop, or closed
 	address    *net.TCPAddr
 	service    *Service   // nil: Accept returns all connections
-	answerers  []Answerer // of the loops; nil: none answers
+	answerers  []Answerer // of the loops
+	layers     []Layer    // of the loops; nil: the Service has none
 	arrivals   arrivals
 	ended      chan struct{} // closed when the duplicate socket is closed
 	taken      chan struct{} // closed when Accept has returned all connections
@@ -59,17 +60,28 @@ func newListener(loops *Loops, tcp *net.TCPListener, service *Service) (*Listene
 	}
 	l := &Listener{
 		loops: loops, loop: loops.loops[0], address: tcp.Addr().(*net.TCPAddr), fd: fd, service: service,
-		answerers: make([]Answerer, len(loops.loops)), ended: make(chan struct{}), taken: make(chan struct{}),
+		ended: make(chan struct{}), taken: make(chan struct{}),
 	}
 	l.arrivals.changed.L = &l.arrivals.mu
-	if service != nil && service.Answerer != nil {
-		for i := range l.answerers {
-			l.answerers[i] = service.Answerer(i)
-		}
+	if service != nil {
+		l.equipLoops()
 	}
 	_ = tcp.Close() // else each connection would also wake Go's poller
 	l.loop.call(l.begin)
 	return l, nil
+}
+
+// equipLoops gives each loop its part of the Service.
+func (l *Listener) equipLoops() {
+	for number, loop := range l.loops.loops {
+		answerer := l.service.Answerer(number)
+		l.answerers = append(l.answerers, answerer)
+		if l.service.Layer != nil {
+			layer := l.service.Layer(answerer)
+			l.layers = append(l.layers, layer)
+			loop.call(func() { loop.layers = append(loop.layers, layer) })
+		}
+	}
 }
 
 // Duplicate returns another descriptor of the socket.

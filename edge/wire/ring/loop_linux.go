@@ -54,7 +54,10 @@ type loop struct {
 	next      *together // what it sends
 	last      *together // what the last one sent
 	listeners []*Listener
-	ending    bool
+	layers    []Layer // of all listeners
+
+	handshakes handshakes
+	ending     bool
 }
 
 func newLoop(number int, clock *clock) (l *loop, err error) {
@@ -89,6 +92,7 @@ func (l *loop) run() {
 	if err := l.queue.Begin(); err != nil {
 		panic(fmt.Sprintf("ring: %v", err)) // the kernel has accepted such a queue
 	}
+	defer l.endLayers()
 	complete := l.complete
 	for {
 		if l.calls.run(); l.ended() {
@@ -96,6 +100,7 @@ func (l *loop) run() {
 		}
 		l.sweep()
 		l.gather()
+		l.shakeSome()
 		l.advanceSome()
 		l.enter()
 		l.queue.Reap(complete)
@@ -108,7 +113,7 @@ func (l *loop) enter() {
 	l.next, l.last = l.last, l.next
 	l.turn++
 	var err error
-	if len(l.todo) > 0 || l.ended() {
+	if len(l.todo) > 0 || l.handshakes.areWaiting() || l.ended() {
 		err = l.queue.Enter()
 	} else {
 		l.asleep.Store(true)
@@ -201,6 +206,12 @@ func (l *loop) end(timeout time.Duration) {
 		if c != nil {
 			c.endSoon(l.clock.now.Load() + int64(timeout))
 		}
+	}
+}
+
+func (l *loop) endLayers() {
+	for _, layer := range l.layers {
+		layer.End()
 	}
 }
 

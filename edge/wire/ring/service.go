@@ -12,14 +12,14 @@ type Service struct {
 	// empty, and is closed. Leave is called when an admitted one is closed.
 	Admit func(peer net.Addr) (refusal []byte, admitted bool)
 	Leave func(peer net.Addr)
-	// Answerer returns what answers the requests of one loop, which have the numbers from 0; nil if
-	// goroutines answer all.
+	// Answerer returns what answers the requests of one loop, which have the numbers from 0.
 	Answerer func(loop int) Answerer
+	// Layer returns what lies between a loop's sockets and its Answerer; nil: nothing does.
+	Layer func(answerer Answerer) Layer
 
 	FirstTimeout time.Duration // until the first bytes of a connection
 	IdleTimeout  time.Duration // between requests
 	WriteTimeout time.Duration // for sending a response
-	Patience     time.Duration // how long a goroutine waits for another request before it returns the connection
 }
 
 // Answerer answers requests. It is called by one goroutine, which serves nothing else in the
@@ -37,13 +37,11 @@ type Answerer interface {
 type Handed interface {
 	net.Conn
 	// SetIdle says whether the last response is written and no byte of another request was read. If
-	// nothing is received within the Service's Patience, the next Read fails temporarily.
+	// nothing has been received by then, the next Read fails temporarily.
 	SetIdle(idle bool)
 	// Return returns the connection to its loop after such a failure, in place of Close; else it
-	// reports false. state is kept for the next one that Accept returns the connection to.
-	Return(state any) bool
-	// State is what Return was last given.
-	State() any
-	// Lasting is the connection without what ends with Return.
-	Lasting() net.Conn
+	// reports false.
+	Return() bool
+	// Channel is what the Service's Layer has opened for it; nil without one.
+	Channel() Channel
 }

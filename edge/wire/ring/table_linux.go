@@ -26,6 +26,9 @@ func (l *loop) forget(c *Conn) {
 	c.gone = true
 	l.conns[c.slot], l.alarms[c.slot] = nil, never
 	l.free = append(l.free, c.slot)
+	if c.channel != nil && c.channel.Stage() != Established {
+		c.channel.Abandon()
+	}
 	if c.admitted && !c.in.released {
 		c.listener.service.Leave(&c.remote)
 	}
