@@ -1,7 +1,6 @@
 package edge
 
 import (
-	"bufio"
 	"bytes"
 	"net"
 	"os"
@@ -9,20 +8,19 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"suodi/edge/head"
 	"suodi/edge/limit"
 )
 
 // onLoop is the door of a loop of io_uring. It answers visits on the loop's own goroutine, which receives and sends for
 // all of its connections: most visits take a microsecond or two, less than waking another goroutine. It leaves to the
-// HTTP server every request that is not a whole GET in one piece, and every visit that answer.Answerer.AnswerAtOnce
+// HTTP server every request that package head declines, and every visit that answer.Answerer.AnswerAtOnce
 // declines.
 type onLoop struct {
 	server *Server
 	exchange
 
-	received  bytes.Reader
-	reader    *bufio.Reader // of received
-	head      fasthttp.RequestHeader
+	head      head.Head
 	validHost []byte // the last valid Host header
 
 	encoder       fasthttp.Response     // encodes responses as the HTTP server does
@@ -40,7 +38,7 @@ const slotsPerLoop = 4
 
 func (s *Server) newOnLoop(loop int) *onLoop {
 	o := &onLoop{server: s, redirectHeads: map[int]*redirectHead{}}
-	o.reader = bufio.NewReaderSize(&o.received, maxHead)
+	o.request.Method = []byte(fasthttp.MethodGet)
 	o.request.Affinity = uint64(slotsPerLoop * loop)
 	return o
 }
@@ -53,20 +51,19 @@ const lineEnd = "\r\n"
 
 // Answer implements ring.Answerer.
 func (o *onLoop) Answer(conn net.Conn, received, out []byte) (response []byte, answered int, closing bool) {
-	o.received.Reset(received)
-	o.reader.Reset(&o.received)
 	o.request.Peer = limit.AddressOf(conn.RemoteAddr())
-	for !closing && len(out) < maxUnsent && bytes.HasPrefix(received[answered:], []byte("GET /")) {
-		if err := o.head.Read(o.reader); err != nil || !o.isSimple() {
+	for !closing && len(out) < maxUnsent && answered < len(received) {
+		length := o.head.Read(received[answered:])
+		if length == 0 || length > maxHead || !o.hasValidHost() {
 			break
 		}
-		readHead(&o.request, &o.head)
+		o.request.Host, o.request.Target, o.request.Headers = o.head.Host, o.head.Target, o.head.Headers
 		o.request.Received = time.Now()
 		if !o.server.answerer.AnswerAtOnce(&o.request, &o.response) {
 			break
 		}
-		answered = len(received) - o.received.Len() - o.reader.Buffered()
-		closing = o.head.ConnectionClose() || o.server.leaving.Load() || o.server.stopping.Load()
+		answered += length
+		closing = o.head.Closes || o.server.leaving.Load() || o.server.stopping.Load()
 		if o.response.IsBareRedirect {
 			out = o.appendRedirect(out, closing)
 		} else {
@@ -86,18 +83,14 @@ func (o *onLoop) Dismiss(_ net.Conn, out []byte) (response []byte) {
 	return o.appendEncoded(out, true)
 }
 
-// isSimple reports whether the request is one of HTTP/1.1 without a body, whose host the HTTP server would accept.
-func (o *onLoop) isSimple() bool {
-	head := &o.head
-	if !head.IsHTTP11() || head.ContentLength() > 0 || head.ContentLength() == chunked {
-		return false
-	}
-	host := head.Host()
+// hasValidHost reports whether the HTTP server would accept the request's host.
+func (o *onLoop) hasValidHost() bool {
+	host := o.head.Host
 	if len(o.validHost) > 0 && bytes.Equal(host, o.validHost) {
 		return true
 	}
 	var uri fasthttp.URI
-	if uri.Parse(host, head.RequestURI()) != nil {
+	if uri.Parse(host, o.head.Target) != nil {
 		return false
 	}
 	o.validHost = append(o.validHost[:0], host...)
@@ -123,19 +116,19 @@ func (o *onLoop) appendRedirect(out []byte, closing bool) []byte {
 // redirectHead returns the status line of the response and the headers that the HTTP server would add.
 func (o *onLoop) redirectHead() []byte {
 	status := o.response.Status
-	head := o.redirectHeads[status]
-	if head == nil {
-		head = &redirectHead{}
-		o.redirectHeads[status] = head
+	kept := o.redirectHeads[status]
+	if kept == nil {
+		kept = &redirectHead{}
+		o.redirectHeads[status] = kept
 	}
-	if second := o.request.Received.Unix(); head.second != second {
+	if second := o.request.Received.Unix(); kept.second != second {
 		var header fasthttp.ResponseHeader
 		header.SetStatusCode(status)
 		setDefaults(&header, 0)
-		head.second = second
-		head.text = bytes.TrimSuffix(header.AppendBytes(head.text[:0]), []byte(lineEnd))
+		kept.second = second
+		kept.text = bytes.TrimSuffix(header.AppendBytes(kept.text[:0]), []byte(lineEnd))
 	}
-	return head.text
+	return kept.text
 }
 
 // appendEncoded appends the response in the encoder as the HTTP server would write it.
