@@ -56,6 +56,8 @@ type Config struct {
 type TLS struct {
 	// Resume is the share of connections that resume a session, 0 to 1.
 	Resume float64
+	// Sessions has the tickets of all connections; nil: each keeps its own, so that its first visit resumes nothing.
+	Sessions tls.ClientSessionCache
 	// IsClassic offers X25519 alone.
 	IsClassic bool
 	// Verifies checks the certificate, which costs the generator time, against Roots or else the system's.
@@ -74,9 +76,18 @@ func (t *TLS) config(host string) *tls.Config {
 	}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, CurvePreferences: groups, NextProtos: []string{"http/1.1"}, ServerName: host,
-		InsecureSkipVerify: !t.Verifies, RootCAs: t.Roots, SessionTicketsDisabled: true,
+		InsecureSkipVerify: !t.Verifies, RootCAs: t.Roots, ClientSessionCache: firstVisit{},
 	}
 }
+
+// firstVisit are the sessions of a browser that has none yet. It asks for a ticket, which costs the server time.
+type firstVisit struct{}
+
+// Get implements tls.ClientSessionCache.
+func (firstVisit) Get(string) (*tls.ClientSessionState, bool) { return nil, false }
+
+// Put implements tls.ClientSessionCache.
+func (firstVisit) Put(string, *tls.ClientSessionState) {}
 
 func (c Config) withDefaults() Config {
 	if c.Host == "" {

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -135,8 +136,7 @@ func (d *dialer) lane(ctx context.Context, n int) {
 	if d.config.TLS != nil {
 		w.full = d.config.TLS.config(d.config.Host)
 		w.resumed = w.full.Clone()
-		w.resumed.SessionTicketsDisabled = false
-		w.resumed.ClientSessionCache = tls.NewLRUClientSessionCache(1)
+		w.resumed.ClientSessionCache = cmp.Or(d.config.TLS.Sessions, tls.NewLRUClientSessionCache(1))
 	}
 	defer w.hangUp()
 	for {
