@@ -5,12 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net"
 	"path/filepath"
 	"sync"
 	"time"
-
-	"google.golang.org/grpc"
 
 	"suodi/bench/feedsim"
 	"suodi/bench/load"
@@ -35,6 +32,7 @@ type ChurnConfig struct {
 	Share       float64       // 0 to 1; default 0.5
 	Calibrate   time.Duration // duration of the closed loop that finds the maximum rate; default 5 s
 	Fresh       bool          // a new connection per visit
+	IsReal      bool          // a new TLS connection per visit, half of them resumed
 	Connections int           // default 64
 	Popularity  load.Popularity
 	Warmup      time.Duration // with changes; default 2 s
@@ -120,18 +118,13 @@ func Churn(ctx context.Context, config ChurnConfig, out *report.Report) (err err
 	if c.source, err = feedsim.New(feedsim.Config{Links: config.Links, Rate: config.Changes, Every: config.Every}); err != nil {
 		return err
 	}
-	listen, err := net.Listen("tcp", "127.0.0.1:0")
+	simulated, err := startUpstream(c.source)
 	if err != nil {
 		return err
 	}
-	c.server = feed.NewServer(feed.ServerConfig{Source: c.source})
-	g := grpc.NewServer(feed.ServerOptions()...)
-	c.server.Register(g)
-	var serving sync.WaitGroup
-	serving.Go(func() { _ = g.Serve(listen) }) // returns after Stop; if it fails earlier, the edge does not become ready
-	defer serving.Wait()
-	defer g.Stop()
-	if err := c.startEdge(ctx, listen.Addr().String()); err != nil {
+	defer simulated.stop()
+	c.server = simulated.Server
+	if err := c.startEdge(ctx, simulated.address); err != nil {
 		return err
 	}
 	defer c.edge.Close()
@@ -188,7 +181,11 @@ func (c *churning) startEdge(ctx context.Context, upstream string) (err error) {
 	}
 	c.config.Begin(fmt.Sprintf("starting %s with %d links from the feed", c.config.Edge.Name, c.config.Links))
 	setup := peer.Setup{Dir: filepath.Join(c.config.Dir, c.config.Edge.Name), Links: c.config.Links, Program: program, Upstream: upstream}
-	if err := peer.FreeAddresses(&setup.Plain, &setup.Admin); err != nil {
+	addresses := []*string{&setup.Plain, &setup.Admin}
+	if c.config.IsReal {
+		addresses = append(addresses, &setup.Secure)
+	}
+	if err := errors.Join(peer.FreeAddresses(addresses...), setup.MakeCertificate(c.config.Dir)); err != nil {
 		return err
 	}
 	core := -1
@@ -201,10 +198,14 @@ func (c *churning) startEdge(ctx context.Context, upstream string) (err error) {
 }
 
 func (c *churning) load() load.Config {
-	return load.Config{
+	config := load.Config{
 		Address: c.edge.Setup.Plain, Host: peer.Host, Fresh: c.config.Fresh, Connections: c.config.Connections, Links: c.links,
 		Rate: c.config.Rate, Statuses: []int{302},
 	}
+	if c.config.IsReal {
+		config.Address, config.Fresh, config.TLS = c.edge.Setup.Secure, true, &load.TLS{Resume: .5}
+	}
+	return config
 }
 
 // calibrate sets the rate to a share of the edge's maximum, unless it is given.

@@ -90,6 +90,7 @@ func (in invocation) churning(use string, config bench.ChurnConfig) (*cobra.Comm
 		flags.Float64Var(&config.Share, "share", .5, "`SHARE` of the edge's maximum rate, which a closed loop measures first")
 		flags.DurationVar(&config.Calibrate, "calibrate", 5*time.Second, "duration of the closed loop that measures the maximum rate")
 		flags.BoolVar(&config.Fresh, "fresh", false, "open a connection for every visit, as most visitors do")
+		flags.BoolVar(&config.IsReal, "real", false, "open a TLS connection for every visit, half of them resumed")
 		flags.IntVar(&config.Connections, "connections", 64, "maximum `number` of connections at a time")
 		flags.StringVar(&popularity, "popularity", "uniform", "distribution of visits over links: uniform, zipf or zipf:EXPONENT")
 		flags.DurationVar(&config.Warmup, "warmup", 2*time.Second, "warm-up with load and changes before the measurement")
