@@ -24,16 +24,22 @@ func TestFigures(t *testing.T) {
 	subject("nginx", "sixty-four", 100, 150, 100)
 	subject("suodi", "new", 100, 50)
 	subject("nginx", "new", 80, 100)
-	figures := bench.FiguresOf(r, map[string]string{"kept": "sixty-four", "fresh": "new", "quarter": "sixty-four"})
+	subject("suodi, rules pushed", "rules", 100, 25, 100)
+	subject("suodi, rules at rest", "rules", 100, 100, 100)
+	figures := bench.FiguresOf(r,
+		map[string]string{"kept": "sixty-four", "fresh": "new", "quarter": "sixty-four", "pushes": "rules"})
 	var text strings.Builder
-	if err := bench.WriteFigures(&text, figures, r); err != nil {
+	if err := figures.Write(&text); err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range []string{
 		"| 64 keep-alive connections ÷ nginx | 1.50 | 1.00–2.00 | 3 | ≥ 1.5 |",
 		"| 512 keep-alive connections ÷ nginx | not measured | | 0 | ≥ 1.5 |",
 		"| a new plain connection per visit, processor time ÷ nginx | 1.40 | 0.80–2.00 | 2 | **missed**: ≤ 0.95 |",
-		"| p99 at a quarter of the highest rate ÷ nginx's | 0.67 | 0.50–1.00 | 3 | ≤ 1 |",
+		"| p99 at a quarter of the highest rate, in ms | 10.00 | 3.33–10.00 | 3 | **missed**: ≤ 1 |",
+		"| the same while a rule set is pushed every second ÷ without | 4.00 | 1.00–4.00 | 3 | **missed**: ≤ 1.2 |",
+		"  suodi        150 " + strings.Repeat("█", 36),
+		"  nginx        100 " + strings.Repeat("█", 24),
 	} {
 		if !strings.Contains(text.String(), line+"\n") {
 			t.Errorf("no line %s in\n%s", line, text.String())

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -163,16 +164,17 @@ func (p *peers) compare(ctx context.Context) error {
 
 // peers is one comparison.
 type peers struct {
-	config  PeersConfig
-	report  *report.Report
-	admin   string // an edge's admin address, for profiles; "": the edge chooses
-	origin  string // address of the servers' origin; "": they have none
-	running []*peer.Process
+	config   PeersConfig
+	report   *report.Report
+	admin    string // an edge's admin address, for profiles; "": the edge chooses
+	origin   string // address of the servers' origin; "": they have none
+	upstream string // address of the feed of an edge; "": its table is filled
+	running  []*peer.Process
 }
 
 // start starts every installed server.
 func (p *peers) start(ctx context.Context) error {
-	setup := peer.Setup{Links: p.config.Links, Admin: p.admin, Origin: p.origin}
+	setup := peer.Setup{Links: p.config.Links, Admin: p.admin, Origin: p.origin, Upstream: p.upstream}
 	if err := setup.MakeCertificate(p.config.Dir); err != nil {
 		return err
 	}
@@ -307,6 +309,7 @@ func (p *peers) round(ctx context.Context, scenario Scenario, process *peer.Proc
 		config.Address, config.TLS = process.Setup.Secure, &load.TLS{
 			Resume:    scenario.Resume,
 			IsClassic: p.config.IsClassic,
+			Sessions:  tls.NewLRUClientSessionCache(1), // The warm-up gets the first ticket.
 		}
 	}
 	warm := config

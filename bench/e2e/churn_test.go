@@ -90,3 +90,33 @@ func TestClusterChurnOfAnother(t *testing.T) {
 		}
 	}
 }
+
+// TestClusterChurnOfRealVisits visits an edge on new TLS connections while its links change.
+func TestClusterChurnOfRealVisits(t *testing.T) {
+	t.Parallel()
+	r := report.New("churn", nil, "test")
+	must(t, bench.Churn(t.Context(), bench.ChurnConfig{
+		Edge: peer.All(measuringProgram(t))[0], Dir: t.TempDir(), Links: 50, Changes: 10, MaxLag: patience,
+		IsReal: true, Rate: 10, Connections: 2, Warmup: time.Millisecond, Duration: 2 * time.Second, Checks: 10,
+	}, r))
+	if round := r.Subjects[0].Rounds[0]; round.KeyExchange != "X25519MLKEM768" {
+		t.Errorf("%+v", round)
+	}
+}
+
+// TestClusterPushes compares an edge that gets rule sets with itself. Each push must come into force.
+func TestClusterPushes(t *testing.T) {
+	t.Parallel()
+	kept, err := bench.PickScenarios([]string{"kept"})
+	must(t, err)
+	r := report.New("peers", nil, "test")
+	_, err = bench.Pushes(t.Context(), bench.PeersConfig{
+		Servers: peer.All(measuringProgram(t)), Scenarios: kept, Dir: t.TempDir(), Links: 50,
+		Rate: 50, Rounds: 1, Warmup: time.Second, Duration: time.Second,
+	}, r)
+	must(t, err)
+	rows := r.Rows()
+	if len(rows) != 2 || rows[0].P99 == 0 || rows[1].P99 == 0 {
+		t.Errorf("%+v", rows)
+	}
+}

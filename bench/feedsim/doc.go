@@ -6,4 +6,6 @@
 // deleted. The number c of a change determines which link it changes, and so the
 // destination of every link at every revision: of ten changes, eight cycle through all
 // permanent links in a pseudo-random order, and two through the spare ones.
+//
+// Pushes is a feed whose rules change instead.
 package feedsim

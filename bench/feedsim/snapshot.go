@@ -34,7 +34,7 @@ func besideLinks() (map[uint16][]*feedpb.Entry, error) {
 		platforms = append(platforms, entry([]byte{e.Number}, feed.FromEntry(e)))
 	}
 	module := wasm.HashOf(filters.Platform)
-	chain := &feedpb.Chain{Bindings: []*feedpb.Binding{{Filter: "platform", Hash: module[:], Version: 1, FailClosed: true}}}
+	chain := &feedpb.Chain{Bindings: []*feedpb.Binding{platformBinding()}}
 	secret := sha256.Sum256([]byte("no secret at all"))
 	return map[uint16][]*feedpb.Entry{
 		feed.BucketDomains:   {entry([]byte(peer.Host), &feedpb.Domain{Name: peer.Host, BaseUrl: "https://" + peer.Host, Default: true})},
@@ -42,6 +42,11 @@ func besideLinks() (map[uint16][]*feedpb.Entry, error) {
 		feed.BucketModules:   {{Key: module[:], Value: filters.Platform}},
 		feed.BucketChain:     {entry(nil, chain), {Key: []byte(feed.SecretKey), Value: secret[:]}},
 	}, wrong
+}
+
+func platformBinding() *feedpb.Binding {
+	module := wasm.HashOf(filters.Platform)
+	return &feedpb.Binding{Filter: "platform", Hash: module[:], Version: 1, FailClosed: true}
 }
 
 // spread has the links of each bucket, which do not change because keys do not.

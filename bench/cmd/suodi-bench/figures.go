@@ -17,12 +17,12 @@ func (in invocation) figures() *cobra.Command {
 	var save string
 	cmd := &cobra.Command{
 		Use:   "figures",
-		Short: "Measure the edge's key figures and write them as a Markdown table",
-		Long: `Compares Suodi's edge with nginx and bare fasthttp, like suodi-bench peers but in short rounds,
-and writes the ratios as a Markdown table, as in /manual/figures, with medians, the range of the
-rounds, and a description of the machine.
+		Short: "Measure the edge's key figures and write them in Markdown",
+		Long: `Compares Suodi's edge with nginx, HAProxy, Caddy and bare fasthttp, like suodi-bench peers but in
+short rounds, and with itself while rules are pushed. Writes the chart and the table of
+/manual/figures in Markdown, and then all that was measured. It takes about ten minutes.
 
-If other programs are running, run 'chrt -r 1 suodi-bench figures' as root to give the
+If other programs are running, run 'chrt -r 1 suodi-bench lab figures' as root to give the
 servers and the load generator priority over them.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -34,15 +34,15 @@ servers and the load generator priority over them.`,
 				return err
 			}
 			r := report.New("peers", in.args, buildinfo.Version())
-			var figures []bench.Figure
+			var figures *bench.Figures
 			if err := in.measure("", "figures", func(dir string, view *live) (err error) {
 				config.Dir, config.Progress, config.Begin = dir, view.show, view.section
-				figures, err = bench.Figures(cmd.Context(), self, config, r)
+				figures, err = bench.MeasureFigures(cmd.Context(), self, config, r)
 				return err
 			}); err != nil {
 				return err
 			}
-			return errors.Join(bench.WriteFigures(in.stdout, figures, r), writeFile(save, r.WriteJSON))
+			return errors.Join(figures.Write(in.stdout), writeFile(save, r.WriteJSON))
 		},
 	}
 	flags := cmd.Flags()
