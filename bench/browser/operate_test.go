@@ -272,6 +272,7 @@ func frontSite(p *page) {
 		headers = "Headers for all answers|所有响应都带的响应头"
 	)
 	p.press(change)
+	p.fill("Apps that links can open|短链可以打开的应用", "weixin://，Tel:")
 	p.press("In front of a website|放在网站前面")
 	p.fill(origin, "https://127.0.0.1:1")
 	p.fill(headers, "DENY")
@@ -289,6 +290,7 @@ func frontSite(p *page) {
 		"the header",
 		`[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`,
 	)
+	p.await("the apps", `[...document.querySelectorAll('dialog[open] input')].some((e) => e.value === 'tel, weixin')`)
 	p.fill(origin, " ")
 	p.fill(headers, " ")
 	p.press("Save|保存")

@@ -37,6 +37,7 @@
 	let main = $state(was?.default ?? false);
 	let look = $state(was ? (was.check_destinations ?? false) : true);
 	let guests = $state(!!was?.guest_url);
+	let schemes = $state(was?.app_schemes?.join(', ') ?? '');
 	let site = $state(siteFormOf(was));
 	let wrongHeader: string | undefined = $state();
 	let wrongZone = $state(false);
@@ -67,6 +68,8 @@
 		if (known) {
 			body.time_zone = known;
 		}
+		// People type a scheme as they see it in a URL, such as weixin://.
+		body.app_schemes = schemes.toLowerCase().match(/[^\s,，、:/]+/g) ?? [];
 		delete body.guest_url;
 		if (guests) {
 			body.guest_url = was?.guest_url ?? location.origin;
@@ -99,8 +102,8 @@
 	<Draft
 		name="domain {was?.name ?? ''}"
 		bind:values={
-			() => ({ name, fields, zone, fold, main, look, guests, site }),
-			(draft) => ({ name, fields, zone, fold, main, look, guests, site } = draft)
+			() => ({ name, fields, zone, fold, main, look, guests, schemes, site }),
+			(draft) => ({ name, fields, zone, fold, main, look, guests, schemes, site } = draft)
 		}
 	/>
 	{#if !was}
@@ -148,6 +151,12 @@
 			bind:value={fields.root_url}
 			help={site.origin.trim() ? w().domains.rootOnSite : w().domains.empty}
 			error={fieldError(error, 'root_url')}
+		/>
+		<Field
+			label={w().domains.schemes}
+			bind:value={schemes}
+			help={w().domains.schemesHelp}
+			error={fieldError(error, 'app_schemes')}
 		/>
 	</div>
 	<datalist id="zones">
