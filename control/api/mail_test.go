@@ -192,7 +192,7 @@ func TestMailPortAndSecurity(t *testing.T) {
 	put(`,"password":"x"`).want(200).is(587, "port").is("starttls", "security")
 	put(`,"port":465`).want(200).is("tls", "security").is(true, "has_password")
 	put(`,"security":"tls"`).want(200).is(465, "port")
-	put(`,"security":"none"`).problem(422, "password")
+	put(`,"security":"none"`).problem(422, "password", "encrypted connection")
 }
 
 // A link that resets a password ends when the password or the address changes, whoever changes it, and only then.

@@ -190,6 +190,14 @@ func TestClusterProviderHabits(t *testing.T) {
 			habits: habits{idToken: claims{"groups": sales, "email": "mia@example.com"}}, claim: "groups",
 			advice: "does not confirm the e-mail address",
 		},
+		"a provider says nothing of addresses": {
+			habits: habits{idToken: claims{"groups": sales, "email": "mia@example.com"}}, claim: "groups",
+			advice: "--trust-addresses",
+		},
+		"Keycloak sends a group's path": {
+			habits: habits{path: "/realms/shop", idToken: claims{"groups": []string{"/sales"}}}, claim: "groups",
+			advice: "spelled as it is sent", refusal: "no role here: /sales;",
+		},
 		"Entra leaves out many groups": {
 			habits: habits{idToken: claims{
 				"_claim_names":   claims{"groups": "src1"},

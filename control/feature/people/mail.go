@@ -173,6 +173,10 @@ func (s *Service) checkKeptPassword(ctx context.Context, settings *statepb.Mail)
 	if err != nil || !old.HasPassword || settings.GetHost() == "" || isSameServer {
 		return err
 	}
+	if settings.GetHost() == old.Host {
+		return endpoint.InvalidField("password", "",
+			"was saved for an encrypted connection; enter it again, or remove the user name")
+	}
 	return endpoint.InvalidField("password", "", "was saved for the previous address; enter the one for the new address")
 }
 

@@ -1,7 +1,10 @@
 package account
 
 import (
+	"slices"
+
 	"suodi/control/access/signin"
+	"suodi/control/state/statepb"
 )
 
 func (a Arrival) product() signin.Product {
@@ -17,6 +20,9 @@ func (a Arrival) groupAdvice() (hints []string) {
 	if a.Person.GroupsLeftOut {
 		return append(hints,
 			"the person is in too many groups for the provider to list them, so their roles stay as they are; have it send only the groups that are assigned to the application")
+	}
+	if len(a.Person.Groups) > 0 && !a.isGivenRole() {
+		return append(hints, "none of these groups has a role; add one to the provider's roles (--role), spelled as it is sent")
 	}
 	if a.Provider.GetGroups() == "" || len(a.Person.Groups) > 0 {
 		return nil
@@ -38,6 +44,15 @@ func (a Arrival) groupAdvice() (hints []string) {
 	}
 }
 
+// isGivenRole reports whether the provider's settings have a role for the person.
+func (a Arrival) isGivenRole() bool {
+	isIn := groupsOf(a.Provider, a.Person)
+	return slices.ContainsFunc(
+		a.Provider.GetRoles(),
+		func(role *statepb.GroupRole) bool { return isIn(role.GetGroup()) },
+	)
+}
+
 func (a Arrival) addressAdvice() (hints []string) {
 	if a.Person.Address == "" {
 		return append(hints, "the provider sends no e-mail address, so existing users are not recognized")
@@ -55,6 +70,10 @@ func (a Arrival) addressAdvice() (hints []string) {
 	case signin.Keycloak:
 		return append(hints, "in Keycloak, turn on Email verified for the user")
 	default:
-		return hints
 	}
+	if a.Person.Verified == nil && !signin.IsPublic(a.Provider.GetIssuer()) {
+		return append(hints,
+			"it says nothing about that; if nobody can choose their own address there, trust its addresses (--trust-addresses)")
+	}
+	return hints
 }
