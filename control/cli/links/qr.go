@@ -130,7 +130,7 @@ func drawCommand(c *command.Line) *cobra.Command {
 	flags.StringArrayVar(&f.sources, "source", nil, "`name` of the place where the code will be displayed, recorded with each click; can be repeated if the file is a .zip")
 	flags.StringVar(&f.format, "format", "", "`format` of the pictures in a .zip: png or svg (default png)")
 	flags.IntVar(&f.size, "size", 0, "width and height of the picture in `pixels` (default 512)")
-	flags.IntVar(&f.margin, "margin", 0, "quiet zone in `modules` (default 4)")
+	flags.IntVar(&f.margin, "margin", 0, "quiet zone in `modules`, at least 1 (default 4)")
 	flags.StringVar(&f.level, "level", "", "error correction `level`: L, M, Q or H (default M; H with a logo)")
 	flags.StringVar(&f.style, "style", "", "`shape` of the modules: square, rounded or dots (default square)")
 	flags.StringVar(&f.dark, "dark", "", "colour of the modules as `rrggbb` (default black)")

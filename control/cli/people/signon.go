@@ -11,13 +11,16 @@ import (
 	"suodi/control/client"
 )
 
+// providerFields are the fields of a provider by their flags.
+var providerFields = map[string]string{
+	"title": "title", "issuer": "issuer", "client": "client_id", "secret": "client_secret", "scope": "scopes",
+	"groups": "groups", "header": "header", "network": "networks", "only": "only",
+	"trust-addresses": "trust_addresses",
+}
+
 // editProvider changes the fields that flags give.
 func editProvider(cmd *cobra.Command, fields command.Fields) (client.Change, error) {
-	fields.Take(cmd, map[string]string{
-		"title": "title", "issuer": "issuer", "client": "client_id", "secret": "client_secret", "scope": "scopes",
-		"groups": "groups", "header": "header", "network": "networks", "only": "only",
-		"trust-addresses": "trust_addresses",
-	})
+	fields.Take(cmd, providerFields)
 	if !cmd.Flags().Changed("role") {
 		return client.Change{}, nil
 	}
@@ -49,6 +52,9 @@ func ProviderCommand(c *command.Line) *cobra.Command {
     --groups groups --role marketing=editor --role '*@example.com=viewer'
   suodi provider set gate --header X-Forwarded-Email --network 10.1.2.3/32`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			for flag, field := range providerFields {
+				c.Labels["body."+field] = "--" + flag
+			}
 			saved := &client.Provider{}
 			edit := func(fields command.Fields) (client.Change, error) { return editProvider(cmd, fields) }
 			got, err := c.Amend(cmd.Context(), "/v1/providers/"+url.PathEscape(args[0]), saved, edit)
