@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -134,6 +135,12 @@ func PacedListener(l net.Listener, logger *slog.Logger) net.Listener {
 func (s *Server) AnswerOnLoop(conn net.Conn, received string) (response, left string) {
 	out, answered, _ := s.newOnLoop(0).Answer(conn, []byte(received), nil)
 	return string(out), received[answered:]
+}
+
+// Unreadable returns how many requests could not be read for a reason. Unlike metrics, it needs no connection that a
+// short ReadTimeout could end.
+func (s *Server) Unreadable(reason string) uint64 {
+	return s.metrics.refused[slices.Index(unreadableNames[:], reason)].Load()
 }
 
 // Dir is the data directory.

@@ -89,7 +89,9 @@ func (s *Server) tlsService() *ring.Service {
 		answerer.request.TLS = true
 		return answerer
 	}
-	config := secured.Config{TLS: s.certs.TLS(), IsForAnswerer: s.isForVisits, Logger: s.config.Logger}
+	config := secured.Config{
+		TLS: s.certs.TLS(), IsForAnswerer: s.isForVisits, Failed: func(err error) { s.countUnreadable(err) },
+	}
 	service.Layer = config.Layer
 	service.Admit = func(peer net.Addr) (refusal []byte, admitted bool) {
 		admitted, _ = s.connections.Admit(limit.AddressOf(peer))

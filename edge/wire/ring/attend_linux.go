@@ -75,9 +75,9 @@ func (l *loop) ask(c *Conn, received, out []byte) Reply {
 			Closes: closing, Leaves: answered < len(received),
 		}
 	}
-	before := c.channel.Stage()
+	wasNew := c.channel.Stage() == New
 	reply := c.channel.Receive(received, out)
-	if c.channel.Stage() != before {
+	if wasNew && c.channel.Stage() != New {
 		l.renew(c)
 	}
 	return reply
@@ -117,11 +117,9 @@ func (l *loop) attend(c *Conn) {
 
 // dismissal returns what is to be sent on a connection whose first request has not come in time.
 func (l *loop) dismissal(c *Conn) []byte {
-	switch {
-	case c.channel != nil:
+	if c.listener.layers != nil {
+		l.openChannel(c)
 		return c.channel.Dismiss(c.out.waiting)
-	case c.listener.layers != nil: // nothing can be said before a handshake
-		return nil
 	}
 	return c.listener.answerers[l.number].Dismiss(c, l.buffer())
 }

@@ -33,7 +33,9 @@ type Conn struct {
 	detached  atomic.Pointer[detached] // nil: the loop serves it
 
 	// Used by the goroutine that has it.
-	first   int64   // when the first request must be complete, for the next SetReadDeadline
+	first int64 // when the first request must be complete, for the next SetReadDeadline
+
+	// Set by the loop before any goroutine has the connection.
 	channel Channel // nil: the Service has no Layer, or nothing has been received
 
 	marked atomic.Bool // it is in the loop's list of marked connections

@@ -100,21 +100,25 @@ func (l *loop) shakeUntil(waiting *line, until time.Time) {
 func (l *loop) shake(c *Conn) {
 	received := c.in.rest
 	c.in.rest, c.isInLine = nil, false
-	if c.channel == nil {
-		c.channel = c.listener.layers[l.number].Open(c)
-	}
+	l.openChannel(c)
 	l.answer(c, received)
 	l.keep(received)
 	l.todo = append(l.todo, c)
 }
 
-// renew gives a connection whose handshake has come further the whole time for its next step: it may have waited in
-// line for most of it.
-func (l *loop) renew(c *Conn) {
-	timeout := c.listener.service.FirstTimeout
-	if c.listener.closed.Load() {
-		timeout = min(timeout, youngTimeout)
+// openChannel gives a connection its channel, unless it has one.
+func (l *loop) openChannel(c *Conn) {
+	if c.channel == nil {
+		c.channel = c.listener.layers[l.number].Open(c)
 	}
-	c.in.deadline, c.in.expired = l.clock.now.Load()+int64(timeout), false
+}
+
+// renew gives a connection whose handshake has begun the whole time for the rest of it and its first request: it may
+// have waited in line for most of that. A listener that is being closed waits no longer than before.
+func (l *loop) renew(c *Conn) {
+	if c.listener.closed.Load() {
+		return
+	}
+	c.in.deadline, c.in.expired = l.clock.now.Load()+int64(c.listener.service.FirstTimeout), false
 	l.checkBy(c, c.in.deadline)
 }

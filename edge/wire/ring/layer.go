@@ -5,7 +5,7 @@ import "net"
 // Layer lies between the sockets of one loop and its Answerer, as TLS does. Its connections begin with a handshake,
 // whose steps take hundreds of times as long as an answer. Only the loop's goroutine calls it.
 type Layer interface {
-	// Open returns the channel of a connection that has sent its first bytes.
+	// Open returns the channel of a connection that has sent its first bytes, or is being dismissed.
 	Open(conn net.Conn) Channel
 	// End is called when the loop ends, after all of its connections are closed.
 	End()
@@ -22,7 +22,7 @@ type Channel interface {
 	Abandon()
 }
 
-// Stage says how far the handshake of a connection has come. The FirstTimeout begins anew with each.
+// Stage says how far the handshake of a connection has come.
 type Stage uint8
 
 const (

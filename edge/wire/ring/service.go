@@ -17,7 +17,7 @@ type Service struct {
 	// Layer returns what lies between a loop's sockets and its Answerer; nil: nothing does.
 	Layer func(answerer Answerer) Layer
 
-	FirstTimeout time.Duration // until the first bytes of a connection
+	FirstTimeout time.Duration // until the first request; it begins anew when a handshake has Begun
 	IdleTimeout  time.Duration // between requests
 	WriteTimeout time.Duration // for sending a response
 }

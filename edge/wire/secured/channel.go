@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"crypto/tls"
 	"errors"
+	"net"
+	"os"
 	"slices"
 
 	"suodi/edge/wire/ring"
@@ -16,6 +18,9 @@ const (
 	// leastRead is the least room into which requests are decrypted.
 	leastRead = 2 << 10
 )
+
+// errTooLate ends a handshake that is not finished in time, or has waited too long for its turn.
+var errTooLate = &net.OpError{Op: "handshake", Net: "tcp", Err: os.ErrDeadlineExceeded}
 
 // channel is the TLS of one connection.
 type channel struct {
@@ -61,7 +66,7 @@ func (c *channel) shake() ring.Reply {
 	c.layer.shakers.keep(c.shaker)
 	c.shaker = nil
 	if err != nil {
-		c.layer.config.Logger.Debug("handshake has failed", "peer", c.transport.RemoteAddr(), "error", err)
+		c.layer.config.Failed(err)
 		return ring.Reply{Closes: true}
 	}
 	c.stage = ring.Established
@@ -109,6 +114,7 @@ func (c *channel) decrypt() (requests []byte, hasEnded bool) {
 // Dismiss implements ring.Channel.
 func (c *channel) Dismiss(out []byte) (response []byte) {
 	if c.stage != ring.Established {
+		c.layer.config.Failed(errTooLate)
 		return out
 	}
 	c.transport.begin(nil, out)

@@ -9,7 +9,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
-	"log/slog"
 	"math/big"
 	mathrand "math/rand/v2"
 	"net"
@@ -63,14 +62,12 @@ func newConfig(tb testing.TB) secured.Config {
 			NextProtos:   []string{"other"},
 		},
 		IsForAnswerer: func(state tls.ConnectionState) bool { return state.NegotiatedProtocol == "" },
-		Logger:        slog.New(slog.DiscardHandler),
+		Failed:        func(error) {},
 	}
 }
 
 // socket stands for one that a channel must not use while the loop has it.
 type socket struct{ net.Conn }
-
-func (socket) RemoteAddr() net.Addr { return &net.TCPAddr{} }
 
 // wire is a client's connection that gives its bytes to a channel as a loop does, in pieces.
 type wire struct {

@@ -2,7 +2,6 @@ package secured
 
 import (
 	"crypto/tls"
-	"log/slog"
 	"net"
 
 	"suodi/edge/wire/ring"
@@ -14,8 +13,8 @@ type Config struct {
 	// IsForAnswerer reports whether the loop's Answerer understands a connection. Others get a goroutine after their
 	// handshake, before anything is read from them.
 	IsForAnswerer func(state tls.ConnectionState) bool
-	// Logger is told of handshakes that fail, at the level for debugging.
-	Logger *slog.Logger
+	// Failed is told why a handshake has failed, with a *net.OpError if it took too long. It must not wait.
+	Failed func(err error)
 }
 
 // Layer is a ring.Service's.

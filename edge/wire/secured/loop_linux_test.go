@@ -167,6 +167,7 @@ func TestClusterFlood(t *testing.T) {
 	}
 	say(t, established, "established\n")
 	say(t, slow.Conn, string(slow.kept))
+	check(t, slow.Conn.(*net.TCPConn).CloseWrite()) // It is answered although it ends while it waits in line.
 	close(released)
 
 	expect(t, established, "ESTABLISHED\n")

@@ -2,14 +2,10 @@ package secured
 
 import (
 	"encoding/binary"
-	"errors"
 	"net"
 	"runtime"
 	"time"
 )
-
-// errTooBusy ends a handshake that has waited too long to be finished in time.
-var errTooBusy = errors.New("too many handshakes are waiting")
 
 // InTurns returns a listener for tls.NewListener whose connections begin their handshakes one after the other, each
 // after all goroutines that can run. Without it, Go's scheduler would let a visit wait for every handshake that has
@@ -38,7 +34,7 @@ func (t *turnstile) pass() error {
 	select {
 	case t.taken <- struct{}{}:
 	case <-time.After(t.patience):
-		return errTooBusy
+		return errTooLate
 	}
 	runtime.Gosched()
 	<-t.taken

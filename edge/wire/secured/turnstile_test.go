@@ -21,7 +21,7 @@ func TestTurnstile(t *testing.T) {
 		err      error
 	}{
 		{"in time", time.Second, record + "more", nil},
-		{"too late", time.Minute, record[:len(record)-1], errTooBusy},
+		{"too late", time.Minute, record[:len(record)-1], errTooLate},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			entrance := InTurns(nil, 5*time.Second).(*turnstile)
