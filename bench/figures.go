@@ -79,7 +79,7 @@ const (
 	kept        = "kept"
 	keptMany    = "kept-512"
 	classicTLS  = "classic" // real visits with X25519 alone
-	quarterRate = "quarter" // an open loop over kept connections, at a quarter of the slower server's highest rate
+	quarterRate = "quarter" // an open loop over kept connections, at a quarter of our edge's highest rate
 	pushes      = "pushes"  // the same with a rule set
 )
 
@@ -126,7 +126,8 @@ func MeasureFigures(ctx context.Context, self string, config PeersConfig, out *r
 		names[scenario.ID] = scenario.Name
 	}
 	rates := maps.Clone(ordinaryRates)
-	rates[quarterRate] = max(1, math.Floor(slowestRate(out, names[kept])/4))
+	highest := figuresOf(out, names).row(kept, "suodi").Rate
+	rates[quarterRate] = max(1, math.Floor(highest/4))
 	for _, variant := range [][2]string{
 		{classicTLS, realVisits}, {keptMany, keptMany}, {"5k", kept}, {"25k", kept}, {"50k", kept}, {quarterRate, kept},
 	} {
@@ -137,22 +138,15 @@ func MeasureFigures(ctx context.Context, self string, config PeersConfig, out *r
 		}
 		names[id] = config.nameOf(config.Scenarios[0])
 	}
+	config.Servers, config.Rate, config.IsClassic = only("suodi"), rates[quarterRate], false
 	var err error
+	if config.Scenarios, err = PickScenarios([]string{kept}); err != nil {
+		return nil, err
+	}
 	if names[pushes], err = Pushes(ctx, config, out); err != nil {
 		return nil, err
 	}
 	return figuresOf(out, names), nil
-}
-
-// slowestRate returns the lower of our edge's and nginx's rates in a scenario.
-func slowestRate(r *report.Report, scenario string) (slowest float64) {
-	for _, row := range r.Rows() {
-		isCompared := row.Scenario == scenario && (row.Name == "suodi" || row.Name == "nginx")
-		if isCompared && (slowest == 0 || row.Rate < slowest) {
-			slowest = row.Rate
-		}
-	}
-	return slowest
 }
 
 // figuresOf computes the figures of a report; names are its scenarios' names by id.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"suodi/bench/feedsim"
+	"suodi/bench/load"
 	"suodi/bench/peer"
 	"suodi/bench/report"
 	"suodi/control/protocol/feed/feedpb"
@@ -34,7 +35,7 @@ func Pushes(ctx context.Context, config PeersConfig, out *report.Report) (scenar
 	if err := os.MkdirAll(config.Dir, 0o700); err != nil {
 		return "", err
 	}
-	p := &pushing{mostInRound: int((config.Warmup+config.Duration)/pushEvery) + 1}
+	p := &pushing{mostInRound: int((config.Warmup+config.Duration)/pushEvery) + 2}
 	if p.source, err = feedsim.NewPushes(config.Links, 1+config.Rounds*p.mostInRound); err != nil {
 		return "", err
 	}
@@ -79,6 +80,9 @@ func (p *pushing) measure(ctx context.Context, scenario string) error {
 				return fmt.Errorf("%s: %w", subject.Name, err)
 			}
 			subject.Rounds = append(subject.Rounds, *round)
+			for _, doubt := range load.Doubts(round) {
+				p.peers.report.Warn("pushes: " + doubt)
+			}
 		}
 	}
 	p.peers.report.Subjects = append(p.peers.report.Subjects, subjects...)
@@ -97,17 +101,18 @@ func (p *pushing) round(ctx context.Context, hasPushes bool, seed uint64) (*repo
 	return round, errors.Join(err, <-pushed)
 }
 
+// pushUntil begins with the warm-up, so that the seconds which are measured have all effects of a push.
 func (p *pushing) pushUntil(ctx context.Context, isOver <-chan struct{}) error {
 	ticker := time.NewTicker(pushEvery)
 	defer ticker.Stop()
 	for range p.mostInRound {
+		if err := p.push(ctx); err != nil {
+			return err
+		}
 		select {
 		case <-isOver:
 			return nil
 		case <-ticker.C:
-		}
-		if err := p.push(ctx); err != nil {
-			return err
 		}
 	}
 	return nil
