@@ -16,6 +16,9 @@ const enoughRounds = 4
 // chance is the significance level.
 const chance = .05
 
+// leastDifference is the smallest that counts, as a share.
+const leastDifference = .01
+
 // Difference compares one figure of a subject in two reports.
 type Difference struct {
 	Subject, Scenario string
@@ -163,6 +166,9 @@ func verdict(d Difference, lower bool) Verdict {
 		return TooFew
 	case d.Chance >= chance || d.Low <= 1 && d.High >= 1:
 		return Noise
+	// Ranks may tell of a difference that the figures of the whole runs do not have.
+	case (d.Low > 1) != (d.Ratio() > 1) || abs(d.Ratio()-1) < leastDifference:
+		return Noise
 	case (d.Low > 1) == lower:
 		return Worse
 	}
@@ -230,7 +236,7 @@ func (r *Report) has(s Subject) bool {
 
 // words describes the verdict.
 func (d Difference) words() string {
-	bounds := fmt.Sprintf("ratio %.3f to %.3f, happens by chance 1 time in %.0f", d.Low, d.High, 1/d.Chance)
+	bounds := fmt.Sprintf("typical rounds or seconds: ratio %.3f to %.3f, p = %.2g", d.Low, d.High, d.Chance)
 	if d.IsStall {
 		return "worse: far beyond the worst second or round of A, as after a stall"
 	}

@@ -8,6 +8,8 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"suodi/control/cli/output"
 )
 
 //go:embed report.html
@@ -17,7 +19,7 @@ var page = template.Must(template.New("report").Funcs(template.FuncMap{
 	"number": number,
 	"colour": func(i int) int { return i % plotColours },
 	"gib":    func(bytes uint64) string { return fmt.Sprintf("%.1f GiB", float64(bytes)/(1<<30)) },
-	"join":   func(words []string) string { return strings.Join(words, " ") },
+	"join":   func(words []string) string { return strings.Join(columnOf(words, output.ShellQuote), " ") },
 	"time":   func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") },
 }).Parse(pageSource))
 

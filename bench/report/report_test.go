@@ -218,6 +218,20 @@ func TestBudgetCompare(t *testing.T) {
 	}
 }
 
+// Most rounds of B are slower, but A has had a stall, so that B's whole run is not worse.
+func TestComparisonAgreesWithWholeRuns(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	a, b := rounds(random, 20, 1000, .01), rounds(random, 20, 800, .01)
+	a[0].Latency.P99 *= 10
+	differences, err := report.Compare(of(a), of(b))
+	check(t, err)
+	for _, d := range differences {
+		if d.Figure == "p99 µs" && (d.Ratio() > 1 || d.Verdict != report.Noise) {
+			t.Errorf("%+v", d)
+		}
+	}
+}
+
 func TestComparisonWords(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	a, b := of(rounds(random, 6, 1000, .01)), of(rounds(random, 6, 1200, .01))

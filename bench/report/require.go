@@ -64,7 +64,11 @@ func requiredFigures(parseRate func(string) (float64, error)) map[string]require
 		"max":      latencyFigure(func(l Latency) float64 { return l.Max }),
 		"rate":     plainFigure(Subject.rate, parseRate),
 		"capacity": plainFigure(func(s Subject) float64 { return s.row().Capacity }, parseRate),
-		"failed":   plainFigure(failed, parseRate),
+		"failed": {
+			of:     failed,
+			parse:  parseRate,
+			format: func(count float64) string { return fmt.Sprintf("%.0f", count) },
+		},
 	}
 }
 

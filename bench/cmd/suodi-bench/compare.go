@@ -19,7 +19,8 @@ func (in invocation) compare() *cobra.Command {
 		Short: "Check whether two reports differ by more than noise",
 		Long: `Compares the figures that two reports (made with --save) have in common. A difference
 is significant when a Mann–Whitney test of the rounds gives p < 0.05 and the bootstrap
-confidence interval of the ratio does not include 1.
+confidence interval of the ratio does not include 1, and the whole runs differ in the same
+direction by at least 1%.
 Reports with fewer than four rounds are compared by their seconds. Either way, a p99 that
 is three times that of the worst second before is worse: such is a stall.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -56,15 +57,16 @@ is three times that of the worst second before is worse: such is a stall.`,
 
 // judge returns an error unless the second report is known to be no worse.
 func judge(differences []report.Difference) error {
+	var worse []error
 	isJudged := false
 	for _, d := range differences {
 		if d.Verdict == report.Worse {
-			return fmt.Errorf("%w: %s, %s: %s", errWorse, d.Subject, d.Scenario, d.Figure)
+			worse = append(worse, fmt.Errorf("%w: %s, %s: %s", errWorse, d.Subject, d.Scenario, d.Figure))
 		}
 		isJudged = isJudged || d.Verdict == report.Noise || d.Verdict == report.Better
 	}
-	if !isJudged {
+	if !isJudged && len(worse) == 0 {
 		return errors.New("the reports are too short to be compared; each needs four rounds or four seconds")
 	}
-	return nil
+	return errors.Join(worse...)
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -36,6 +37,22 @@ func TestClusterGuardsAPipeline(t *testing.T) {
 	wantOutcome(t, 2, []string{"50 is not a limit for p99"}, append(load, "p99<50")...)
 	wantOutcome(t, 0, []string{"2 loads together"}, "merge", saved)
 	wantOutcome(t, 1, []string{"too short to be compared"}, "compare", saved, saved, "--fail")
+}
+
+// A stall during a warm-up would go unnoticed, so there is none between rounds.
+func TestClusterWarmsUpOnce(t *testing.T) {
+	var visits atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		visits.Add(1)
+		http.Redirect(w, r, "https://example.org/", http.StatusFound)
+	}))
+	t.Cleanup(server.Close)
+	wantOutcome(t, 0, []string{"none failed"},
+		"run", server.URL+"/a", "--rate", "100", "-d", "100ms", "--rounds", "3", "--warmup", "500ms", "--timeout", "1m")
+	const measured, inWarmup = 30, 50
+	if got := visits.Load(); got >= measured+2*inWarmup {
+		t.Errorf("%d visits were made", got)
+	}
 }
 
 func TestClusterSendsWhatBrowsersSend(t *testing.T) {

@@ -24,7 +24,9 @@ the whole load, at the same time.
 With --rate, the loop is open: visits begin at that rate, whether or not earlier ones
 have finished, and latencies are measured from when a visit should have begun. Without --rate,
 the loop is closed: each connection makes its next visit when the last one has
-finished.`
+finished.
+
+Whatever --require says, the exit status is 1 if more than 1% of the visits fail.`
 
 const runExamples = `  # Guard a pipeline: the exit status is 1 unless both hold.
   suodi-bench run http://127.0.0.1:8080 --links 10000 --rate 2k --require 'p99<50ms' --require failed=0
@@ -127,13 +129,23 @@ func (in invocation) runRounds(ctx context.Context, configs []load.Config, t tim
 		}
 		for i, round := range rounds {
 			r.Subjects[i].Rounds = append(r.Subjects[i].Rounds, *round)
-			for _, doubt := range load.Doubts(round) {
-				r.Warn(doubt)
-			}
 			isStopped = isStopped || round.Stopped != ""
 		}
 	}
+	warnOfDoubts(r)
 	return nil
+}
+
+// warnOfDoubts weighs each round's delays against the p99 of the whole run: they do not explain a stall in another.
+func warnOfDoubts(r *report.Report) {
+	for i, row := range r.Rows() {
+		for _, round := range r.Subjects[i].Rounds {
+			round.Latency.P99 = max(round.Latency.P99, row.P99)
+			for _, doubt := range load.Doubts(&round) {
+				r.Warn(doubt)
+			}
+		}
+	}
 }
 
 // runTogether runs the nth round of some loads.
@@ -142,6 +154,9 @@ func runTogether(ctx context.Context, configs []load.Config, n uint64) ([]*repor
 	var running sync.WaitGroup
 	for i, config := range configs {
 		config.Seed += n
+		if n > 0 { // A stall between two rounds would go unnoticed.
+			config.Warmup = 0
+		}
 		running.Go(func() { rounds[i], errs[i] = load.Run(ctx, config) })
 	}
 	running.Wait()

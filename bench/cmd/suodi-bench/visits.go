@@ -102,7 +102,7 @@ type visits struct {
 
 func (v *visits) flags(flags *pflag.FlagSet) {
 	v.connections.flags(flags)
-	flags.DurationVar(&v.warmup, "warmup", 2*time.Second, "warm-up before the measurement")
+	flags.DurationVar(&v.warmup, "warmup", 2*time.Second, "warm-up before the measurement; run has none between rounds")
 	flags.IntVar(&v.workers, "workers", 1, "`number` of threads that make visits, one core each; ignored with TLS")
 	flags.Uint64Var(&v.links, "links", 0, "visit `N` links that suodi-bench fill has created")
 	flags.StringVar(&v.linksFile, "links-file", "",
