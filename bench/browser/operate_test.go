@@ -238,6 +238,7 @@ func operate(t *testing.T, s *system, p *page) {
 		p.press("Add a webhook|添加通知|Add a block list|添加黑名单|Add a link template|添加常用设置")
 		p.holds(part + "-" + p.name)
 	}
+	blockDestination(s, p)
 
 	p.goTo("/settings/tokens")
 	p.press("Create a token|新建令牌")
@@ -298,4 +299,17 @@ func frontSite(p *page) {
 		"the origin is gone",
 		`!document.querySelector('dialog[open]') && !document.body.innerText.includes('127.0.0.1:1\n')`,
 	)
+}
+
+// blockDestination saves a block list, which first shows the link that it would block.
+func blockDestination(s *system, p *page) {
+	s.ask("POST", "/v1/links", `{"slug":"doomed","url":"https://doomed.example/"}`)
+	p.goTo("/settings/blocklists")
+	p.press("Add a block list|添加黑名单")
+	p.fill("Name|名称", "bad")
+	p.fill("Hosts and URLs|域名和网址", "doomed.example")
+	p.press("Save|保存")
+	p.sees("/doomed")
+	p.press("Save and block 1 link|保存并屏蔽 1 条短链")
+	p.await("the list is saved", `!document.querySelector('dialog[open]')`)
 }

@@ -49,6 +49,11 @@
 		[edited, effect, wrong] = [list, undefined, undefined];
 	}
 
+	function choose(chosen: string) {
+		action = chosen;
+		effect = undefined;
+	}
+
 	const lines = (text: string) =>
 		text
 			.split('\n')
@@ -82,6 +87,17 @@
 			edited = undefined;
 			toasts.show(w().saved(answer.data.name));
 			await read();
+		}
+	}
+
+	/** Saves a list, but first shows the links that it would block, unless they are shown already. */
+	async function save(list: List | null) {
+		const isShown = !!effect;
+		if (!isShown) {
+			await put(list, true);
+		}
+		if (isShown || (!wrong && !effect?.blocked)) {
+			await put(list, false);
 		}
 	}
 
@@ -174,7 +190,11 @@
 				oninput={() => (effect = undefined)}
 			/>{/if}
 		<strong>{w().blocklists.action}</strong>
-		<Segments label={w().blocklists.action} bind:value={action} options={Object.entries(w().blocklists.actions)} />
+		<Segments
+			label={w().blocklists.action}
+			bind:value={() => action, choose}
+			options={Object.entries(w().blocklists.actions)}
+		/>
 		<Field label={w().blocklists.reason} bind:value={reason} optional maxlength={200} />
 		{#if effect}<Note title={w().blocklists.effect(effect.blocked)}>
 				{(effect.links ?? [])
@@ -196,8 +216,8 @@
 			<Button kind="bare" busy={busy === 'look'} disabled={!idOf(name)} onclick={() => put(list, true)}>
 				{w().blocklists.preview}
 			</Button>
-			<Button kind="main" busy={busy === 'save'} disabled={!idOf(name)} onclick={() => put(list, false)}>
-				{common().save}
+			<Button kind="main" busy={busy === 'save'} disabled={!idOf(name)} onclick={() => save(list)}>
+				{effect?.blocked ? w().blocklists.saveAndBlock(effect.blocked) : common().save}
 			</Button>
 		{/snippet}
 	</Dialog>
