@@ -44,6 +44,8 @@ func TestTiredAdminIsAsked(t *testing.T) {
 		{denying(`visit.header("sec-fetch-mode") == "navigate"`), assumed, false},
 		{denying(`visit.header("Accept-Encoding").contains("gzip")`), assumed, false},
 		{denying(`visit.header("Via") != ""`), "if a proxy in front", false},
+		{denying(`visit.header("Sec-Fetch-Mode") == ""`), "if they come over HTTP", false},
+		{denying(`visit.header("Priority") == ""`), all, true},
 		{denying(`visit.header("X-Key") != "a"`), all, true},
 		{denying(`visit.header("Sec-CH-UA") == ""`), all, true},
 		{denying(`visit.cookie("member") == ""`), all, true},
@@ -86,7 +88,6 @@ func TestRulesAgainstProgramsAndStrangersPass(t *testing.T) {
 	for _, n := range []*node{open(t), behindBalancer(t, 200)} {
 		for _, condition := range []string{
 			`visit.header("Accept") == ""`,
-			`visit.header("Sec-Fetch-Mode") == ""`,
 			`visit.header("X-Debug") != ""`,
 			`visit.cookie("banned") != ""`,
 			`inCIDR(visit.ip, "10.0.1.7")`,
@@ -136,6 +137,30 @@ func TestGuardKnowsQuietDomains(t *testing.T) {
 		problem(409, "the domain quiet.example")
 }
 
+func TestGuardFindsDomainAmongMany(t *testing.T) {
+	t.Parallel()
+	n := behindBalancer(t, 200)
+	for _, filter := range []string{"x", "y"} {
+		rules := strings.Replace(denying(`visit.slug == "b"`), "name: x", "name: "+filter, 1)
+		n.push(filter+"?promote=all&chain=no", rules).want(201)
+	}
+	for i := range 20 {
+		n.do("PUT", fmt.Sprintf("/v1/domains/d%d.example?confirm=d%[1]d.example", i), `{"filters":[{"name":"y"}]}`).want(200)
+	}
+	n.do("PUT", "/v1/domains/last.example", `{"filters":[{"name":"x"}]}`).want(200)
+	n.push("x?promote=canary&percent=99&strict=true", denying("true")).problem(409, "the domain last.example")
+}
+
+func TestGuardSeesTimeZones(t *testing.T) {
+	t.Parallel()
+	n := behindBalancer(t, 200)
+	const domain, moved = "/v1/domains/go.example.com?strict=true", `{"default":true,"time_zone":"Pacific/Auckland"}`
+	n.do("PUT", domain, `{"default":true,"time_zone":"Europe/Berlin"}`).want(200)
+	n.push("x?promote=all&confirm=x", denying(`visit.hour < 6`)).want(201)
+	n.do("PUT", domain, moved).problem(409, "would refuse")
+	n.do("PUT", domain+"&confirm=go.example.com", moved).want(200)
+}
+
 func TestForecastSaysWhatItCannotSee(t *testing.T) {
 	t.Parallel()
 	n := behindBalancer(t, 200)
@@ -145,6 +170,7 @@ func TestForecastSaysWhatItCannotSee(t *testing.T) {
 	n.push("x", denying(`visit.slug == "b"`)).want(201).is(nil, "forecast", "note")
 	for _, c := range []struct{ rules, english, chinese string }{
 		{denying(`visit.header("Accept") == ""`), "do not record headers", "不记录请求头"},
+		{denying(`visit.cookie("session") != ""`), "how many visitors send cookie session", "多少访客会发送"},
 		{denying(`inCIDR(visit.ip, "10.0.0.7")`), "only the network of an address", "所在的网段"},
 		{oneRule(`when: "true", then: deny, limit: 9/hour`), "limits are taken as not reached", "限额没有用完"},
 	} {

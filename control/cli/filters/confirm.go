@@ -15,9 +15,10 @@ import (
 const aboutGuard = `A version that would refuse or divert more than a fifth of recent visits by people (or,
 without enough visits, most known browsers and apps), or that was halted as a canary, is
 only activated everywhere if you pass the filter's name as --yes. If a canary would harm
-so many, or the version would once a limit is reached or at a later time, or would fail
-on so many visits, you are asked for the name in a terminal. A script gets a warning, or
-with --strict a refusal.`
+so many, or the version would once a limit is reached or at a later time, or by what
+edges do not record (headers, single addresses), or would guide or fail on so many
+visits, you are asked for the name in a terminal. A script gets a warning, or with
+--strict a refusal.`
 
 // withForecast shows what a version would do that is refused for all visits, and adds another way out to the error.
 func withForecast(c *command.Line, err error, silent bool) error {

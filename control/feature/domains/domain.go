@@ -179,7 +179,9 @@ func (s *Service) storeDomain(
 	}
 	op := &statepb.Operation{Operation: &statepb.Operation_PutDomain{PutDomain: put}}
 	check := s.guard.For(in.GuardInput)
-	if !slices.EqualFunc(put.GetDomain().GetFilters(), old.GetFilters(), isSameBinding) {
+	// Rules about the time of day follow the domain's zone.
+	changesZone := old != nil && put.GetDomain().GetTimeZone() != old.GetTimeZone()
+	if changesZone || !slices.EqualFunc(put.GetDomain().GetFilters(), old.GetFilters(), isSameBinding) {
 		change := risk.Change{Kind: "domain", Name: string(name), Domain: name, Make: risk.By(op)}
 		if err := check.Assess(ctx, change); err != nil {
 			return nil, err

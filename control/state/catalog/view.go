@@ -64,6 +64,15 @@ func (v *View) TimeZones() func(link.Domain) *time.Location {
 	}
 }
 
+// ReadTimeZones is View.TimeZones for a state that must not be cached, such as a draft.
+func ReadTimeZones(r raftstore.Reader) (func(link.Domain) *time.Location, error) {
+	view, err := readView(r)
+	if err != nil {
+		return nil, err
+	}
+	return view.TimeZones(), nil
+}
+
 func readView(r raftstore.Reader) (*View, error) {
 	domains, err := state.Domains(r)
 	if err != nil {

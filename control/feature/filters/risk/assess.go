@@ -44,7 +44,7 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 		return nil, err
 	}
 	var aboutPlatforms []Finding
-	c.later = c.earlier
+	c.later = c.earlier.clone()
 	if c.after.platformsAt != c.before.platformsAt {
 		var lost *toll
 		c.later, lost = c.earlier.relabel(c.before, c.after)
@@ -90,7 +90,7 @@ func (a *Assessor) rehearse(
 		return nil, err
 	}
 	c := &comparison{
-		zone: view.TimeZones(), now: a.Now(), sites: sitesOf(view, change), domains: domainsOf(view, change),
+		change: change, now: a.Now(), sites: sitesOf(view, change), domains: domainsOf(view, change),
 	}
 	if change.Domain != "" {
 		recent = crowd{visits: recent}.of(change.Domain).visits
@@ -141,7 +141,7 @@ func (c *comparison) run(ctx context.Context) ([]Finding, error) {
 	}
 	c.earlier.forget(c.unknown)
 	c.later.forget(c.unknown)
-	return firstOf(ctx, c.findings, c.atExactAddresses, c.fromOneAddress, c.behindProxy)
+	return firstOf(ctx, c.findings, c.atExactAddresses, c.fromOneAddress, c.behindProxy, c.overHTTP)
 }
 
 // onFew returns the findings about the recent visits for which stand-ins were judged. They know what these cannot:
@@ -156,7 +156,7 @@ func (c *comparison) onFew(ctx context.Context) ([]Finding, error) {
 // with returns the comparison for other visits.
 func (c *comparison) with(visitors crowd) *comparison {
 	other := *c
-	other.earlier, other.later = visitors, visitors
+	other.earlier, other.later = visitors, visitors.clone()
 	if c.after.platformsAt != c.before.platformsAt {
 		other.later, _ = visitors.relabel(c.before, c.after)
 	}

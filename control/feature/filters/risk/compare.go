@@ -15,6 +15,7 @@ const scouts = 16
 
 // comparison is a change with the visits that it is judged by.
 type comparison struct {
+	change        Change
 	before, after *setup
 	// earlier and later are the same visits, as they are recognised before and after.
 	earlier, later crowd
@@ -22,7 +23,6 @@ type comparison struct {
 	few crowd
 	// sites and domains are the keys of their home pages.
 	sites, domains []link.Key
-	zone           zoneOf
 	now            time.Time
 	// unknown are the facts that no edge knows of any visitor.
 	unknown abi.Facts
@@ -139,8 +139,8 @@ func (c *comparison) atLaterTimes(ctx context.Context, edges pair) ([]Finding, e
 
 // scout returns which of a comparison's few visits would be harmed at some time.
 func (c *comparison) scout(edges pair, moment time.Time) (harmed [scouts]bool) {
-	c.earlier.moveTo(moment, c.zone)
-	c.later.moveTo(moment, c.zone)
+	c.earlier.moveTo(moment, c.before.zones)
+	c.later.moveTo(moment, c.after.zones)
 	for i := range c.later.visits {
 		harmed[i] = c.worstFor(edges, i, scoutedPlaces).harm != unharmed
 	}
@@ -175,8 +175,8 @@ func (c *comparison) outcomeFor(edges pair, visit int, from address) (result out
 // tollAt returns the harm to the visits, if they came at some time.
 func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time) (*toll, error) {
 	earlier, later := c.earlier, c.later
-	earlier.moveTo(moment, c.zone)
-	later.moveTo(moment, c.zone)
+	earlier.moveTo(moment, c.before.zones)
+	later.moveTo(moment, c.after.zones)
 	total := newToll(earlier)
 	for i := range earlier.visits {
 		if err := ctx.Err(); err != nil {

@@ -96,6 +96,12 @@ func (c crowd) relabel(before, after *setup) (crowd, *toll) {
 	return changed, lost
 }
 
+// clone returns the same visits, which can then be given other times.
+func (c crowd) clone() crowd {
+	c.visits = slices.Clone(c.visits)
+	return c
+}
+
 // some returns at most a number of the visits, evenly chosen.
 func (c crowd) some(most int) crowd {
 	if len(c.visits) <= most {
@@ -145,13 +151,13 @@ func (c crowd) forget(unknown abi.Facts) {
 }
 
 // moveTo makes the visits happen at another time.
-func (c crowd) moveTo(moment time.Time, zone zoneOf) {
+func (c crowd) moveTo(moment time.Time, zones zoneOf) {
 	clocks := map[link.Domain]*visit.Clock{}
 	for i := range c.visits {
 		sample := &c.visits[i]
 		clock := clocks[sample.Link.Domain]
 		if clock == nil {
-			clock = visit.NewClock(zone(sample.Link.Domain))
+			clock = visit.NewClock(zones(sample.Link.Domain))
 			clocks[sample.Link.Domain] = clock
 		}
 		clock.Fill(&sample.Visit, moment.Unix())

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"suodi/control/feature/filters/rollout"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
 	"suodi/wasm/abi"
@@ -17,14 +18,15 @@ import (
 // maxDomains is how many domains a change is tried on, one by one.
 const maxDomains = 20
 
-// domainsOf returns the keys of the domains that a change is also tried on, first those that bind filters.
+// domainsOf returns the keys of the domains that a change is also tried on, first those whose own filters it may
+// concern.
 func domainsOf(view *catalog.View, change Change) []link.Key {
 	if change.Domain != "" || len(view.Domains) < 2 {
 		return nil
 	}
 	var binding, others []link.Key
 	for _, name := range slices.Sorted(maps.Keys(view.Domains)) {
-		if len(view.Domains[name].GetFilters()) > 0 {
+		if change.concerns(view.Domains[name].GetFilters()) {
 			binding = append(binding, link.Key{Domain: name})
 		} else {
 			others = append(others, link.Key{Domain: name})
@@ -34,11 +36,18 @@ func domainsOf(view *catalog.View, change Change) []link.Key {
 	return all[:min(len(all), maxDomains)]
 }
 
+// concerns reports whether a change may alter what some bound filters decide. Any of them may read a list.
+func (c Change) concerns(bound []*feedpb.FilterBinding) bool {
+	return slices.ContainsFunc(bound, func(filter *feedpb.FilterBinding) bool {
+		return c.Kind != "filter" || filter.GetName() == c.Name
+	})
+}
+
 // onDomains returns the findings for the first domain on which many would be harmed.
 func (c *comparison) onDomains(ctx context.Context) ([]Finding, error) {
 	readsHost := (c.before.needs|c.after.needs)&abi.FactHost != 0
 	for _, home := range c.domains {
-		if !readsHost && len(c.after.bound[home]) == 0 {
+		if !readsHost && !c.change.concerns(c.after.bound[home]) {
 			continue
 		}
 		visitors := c.earlier.of(home.Domain)

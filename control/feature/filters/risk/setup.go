@@ -11,6 +11,7 @@ import (
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 	"suodi/wasm"
 	"suodi/wasm/abi"
@@ -26,6 +27,7 @@ type setup struct {
 	// bound has the filters that each visited link and its domain bind.
 	bound map[link.Key][]*feedpb.FilterBinding
 	lists list.Sets
+	zones zoneOf
 
 	// edges is how many are connected.
 	edges int
@@ -52,6 +54,9 @@ func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedli
 	}
 	s.platformsAt = state.NewestPlatform(stored)
 	if s.platforms, err = staging.Platforms(r); err != nil {
+		return nil, err
+	}
+	if s.zones, err = catalog.ReadTimeZones(r); err != nil {
 		return nil, err
 	}
 	if s.bound, err = readBound(r, visited); err != nil {

@@ -26,6 +26,15 @@ func ReadsHeaders(asks []abi.Ask) bool { return slices.ContainsFunc(asks, IsHead
 // IsHeader reports whether an ask is about a header or a cookie.
 func IsHeader(ask abi.Ask) bool { return ask.From == "header" || ask.From == "cookie" }
 
+// IsUnusual reports whether an ask is about a cookie, or about a header that no UsualRequest has.
+func IsUnusual(ask abi.Ask) bool {
+	text := []byte("Chrome/1")
+	usual := UsualRequest{Visit: &abi.Visit{
+		UserAgent: text, Host: text, Referrer: text, Language: text, RequestedWith: text,
+	}}
+	return ask.From == "cookie" || ask.From == "header" && len(usual.Header(ask.Name)) == 0
+}
+
 // ofAllBrowsers are the headers in which today's browsers hardly differ.
 var ofAllBrowsers = map[string]string{
 	"accept":                    "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8",
@@ -33,7 +42,6 @@ var ofAllBrowsers = map[string]string{
 	"upgrade-insecure-requests": "1",
 	"sec-fetch-dest":            "document",
 	"sec-fetch-mode":            "navigate",
-	"priority":                  "u=0, i",
 }
 
 // Header implements abi.More.

@@ -18,6 +18,14 @@ func caveats(active *Active, candidate *Candidate, lacking []string) (clauses []
 	if rollout.ReadsHeaders(slices.Concat(active.Asks(), candidate.Asks())) {
 		clauses = append(clauses, rollout.AssumedHeaders)
 	}
+	unusual := slices.DeleteFunc(
+		slices.Clone(candidate.Asks()),
+		func(ask abi.Ask) bool { return !rollout.IsUnusual(ask) },
+	)
+	if names := withUnrecorded(nil, unusual); len(names) > 0 {
+		clauses = append(clauses, fmt.Sprintf("nobody knows how many visitors send %s", strings.Join(names, ", ")),
+			"a canary would show it")
+	}
 	if (active.manifest.Facts()|candidate.needs)&abi.FactIP != 0 {
 		clauses = append(clauses,
 			"edges record only the network of an address, so rules about single addresses are not counted correctly")
