@@ -41,8 +41,13 @@ type collector struct {
 	answered  map[clicks.Subject]answered
 }
 
-// someClicks is how many clicks the collector aggregates before it yields to visits.
-const someClicks = 512
+// The collector aggregates fewClicks before it first yields to visits, which may be waiting for its
+// core. Its steps grow to someClicks while there are more, so that it keeps up with a busy edge.
+const (
+	fewClicks  = 64
+	someClicks = 512
+	stepGrowth = 8
+)
 
 func newCollector(r *Recorder) *collector {
 	c := &collector{recorder: r, segment: r.active.Load(), at: segmentHead, questions: make(chan question), ended: make(chan struct{})}
@@ -113,8 +118,8 @@ func (c *collector) collect(last bool) {
 		c.sync()
 	}
 	c.segment.readyAhead()
-	for more := true; more; {
-		if more = c.addSome(); more {
+	for step, more := fewClicks, true; more; step = min(step+stepGrowth, someClicks) {
+		if more = c.addSome(step); more {
 			c.pause()
 		}
 		if c.adder.isFull() || len(c.read) > c.recorder.config.pending() {
@@ -172,7 +177,7 @@ func (c *collector) isOver() bool {
 
 // addSome aggregates a few clicks, and reports whether there may be more. Clicks on a page that
 // cannot be read from disk are lost.
-func (c *collector) addSome() (more bool) {
+func (c *collector) addSome(most int) (more bool) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	before := c.number
 	defer func() { c.recorder.counts.collected.Add(c.number - before) }()
@@ -184,7 +189,7 @@ func (c *collector) addSome() (more bool) {
 			c.at, more = c.at&^(page-1)+page, true
 		}
 	}()
-	for range someClicks {
+	for range most {
 		if !c.next(&c.click) {
 			return false
 		}

@@ -109,7 +109,7 @@ func (r *Recorder) Turn(ctx context.Context) {
 	r.shipper.removeOld()
 }
 
-// SomeClicks is how many clicks are aggregated between two pauses.
+// SomeClicks is the most clicks that are aggregated between two pauses.
 const SomeClicks = someClicks
 
 // MinRecord is the length of the shortest record.

@@ -33,7 +33,7 @@ func (s *windowEncoder) inOrder(names []string) []sortKey {
 	}
 	for some := range slices.Chunk(order, run) {
 		slices.SortFunc(some, compare)
-		s.addWork(maxWork / 2)
+		s.addWork(shortStep / 2)
 	}
 	merged := make([]sortKey, 0, len(names))
 	for size := run; size < len(names); size *= 2 {

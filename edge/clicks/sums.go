@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"maps"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -66,10 +65,9 @@ type windowEncoder struct {
 
 // newWindowEncoder returns an encoder for the clicks aggregated so far.
 func newWindowEncoder(a *adder) *windowEncoder {
-	s := &windowEncoder{adder: a, here: make([]uint32, len(a.groups)), ranks: make([]uint32, len(a.values.all)), most: maxWork}
-	if runtime.GOMAXPROCS(0) > 1 {
-		s.most = maxWorkMany
-	}
+	s := &windowEncoder{adder: a, here: make([]uint32, len(a.groups)), ranks: make([]uint32, len(a.values.all))}
+	all := a.sums()*workOfSum + int(a.notes.count)*workOfNote
+	s.most = min(max(all/pausesInWindow, shortStep), longStep)
 	s.tally.places = make([]uint32, len(a.values.all))
 	texts := make([]uint32, len(a.texts.names))
 	for rank, name := range s.inOrder(a.texts.names) {
@@ -85,14 +83,14 @@ func newWindowEncoder(a *adder) *windowEncoder {
 	return s
 }
 
-// The approximate cost of computing sums, in nanoseconds, and the work between two pauses. With
-// several processors, an idle one takes a millisecond to wake up: longer steps need fewer
-// pauses.
+// The approximate cost of computing sums, in nanoseconds, and the work between two pauses. Visits on
+// the same core wait for a step, but a pause takes a millisecond: only large windows get long steps.
 const (
-	workOfNote  = 20
-	workOfSum   = 1000
-	maxWork     = 100_000
-	maxWorkMany = 1_000_000
+	workOfNote     = 80
+	workOfSum      = 1000
+	shortStep      = 100_000
+	longStep       = 1_000_000
+	pausesInWindow = 300
 )
 
 // addWork records work, and yields to visits when enough was done.
