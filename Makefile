@@ -105,7 +105,7 @@ chaos: deps build ## inject faults into a cluster for CHAOS, such as 10m, and ch
 	bin/suodi-bench chaos --duration $(CHAOS) $(if $(SEED),--seed $(SEED))
 
 pgo: build ## record what an edge does under load, for the next build to be optimised by it
-	bin/suodi-bench profile --scenarios kept,fresh,tls-half --duration 10s --to edge/cmd/suodi-edge/default.pgo
+	bin/suodi-bench lab profile --scenarios kept,fresh,tls-half --duration 10s --to edge/cmd/suodi-edge/default.pgo
 
 fuzz: deps ## run every fuzz target for FUZZTIME
 	@for package in $$(go list ./...); do \

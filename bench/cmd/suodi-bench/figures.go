@@ -20,7 +20,7 @@ func (in invocation) figures() *cobra.Command {
 		Short: "Measure the edge's key figures and write them in Markdown",
 		Long: `Compares Suodi's edge with nginx, HAProxy, Caddy and bare fasthttp, like suodi-bench peers but in
 short rounds, and with itself while rules are pushed. Writes the chart and the table of
-/manual/figures in Markdown, and then all that was measured. It takes about ten minutes.
+/manual/figures in Markdown, and then all that was measured. It takes five to ten minutes.
 
 If other programs are running, run 'chrt -r 1 suodi-bench lab figures' as root to give the
 servers and the load generator priority over them.`,
