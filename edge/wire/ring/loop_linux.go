@@ -116,16 +116,7 @@ func (l *loop) enter() {
 	if len(l.todo) > 0 || l.handshakes.areWaiting() || l.ended() {
 		err = l.queue.Enter()
 	} else {
-		l.asleep.Store(true)
-		if l.awake() {
-			err = l.queue.Enter()
-		} else {
-			var over bool
-			if over, err = l.queue.WaitBusy(busyWait); over {
-				err = l.queue.Wait()
-			}
-		}
-		l.asleep.Store(false)
+		err = l.enterAndWait()
 	}
 	for err == nil && l.queue.Queued() > 0 || errors.Is(err, unix.EAGAIN) {
 		time.Sleep(time.Millisecond) // until the kernel has memory
@@ -134,6 +125,20 @@ func (l *loop) enter() {
 	if err != nil {
 		panic(fmt.Sprintf("ring: %v", err)) // a bug: the loop cannot continue
 	}
+}
+
+// enterAndWait submits the requests, and waits until there is a result or another goroutine wakes the loop.
+func (l *loop) enterAndWait() error {
+	l.asleep.Store(true)
+	defer l.asleep.Store(false)
+	if l.awake() {
+		return l.queue.Enter()
+	}
+	over, err := l.queue.WaitBusy(busyWait)
+	if over {
+		return l.queue.Wait()
+	}
+	return err
 }
 
 // awake reports whether there is work to do.
