@@ -239,6 +239,7 @@ func operate(t *testing.T, s *system, p *page) {
 		p.holds(part + "-" + p.name)
 	}
 	blockDestination(s, p)
+	moveNight(s, p)
 
 	p.goTo("/settings/tokens")
 	p.press("Create a token|新建令牌")
@@ -312,4 +313,18 @@ func blockDestination(s *system, p *page) {
 	p.sees("/doomed")
 	p.press("Save and block 1 link|保存并屏蔽 1 条短链")
 	p.await("the list is saved", `!document.querySelector('dialog[open]')`)
+}
+
+// moveNight changes the time zone of a domain that is closed at night, which must be confirmed.
+func moveNight(s *system, p *page) {
+	s.pushRules("night?promote=all&confirm=night", "name: night\nrules: [{when: visit.hour < 6, then: deny}]\n")
+	p.goTo("/settings")
+	p.press("Edit 127.0.0.1|修改 127.0.0.1")
+	p.fill("Time zone|时区", "Pacific/Auckland")
+	p.press("Save|保存")
+	p.sees("This change would refuse|这次改动会拒绝")
+	p.fill("To change it anyway, type 127.0.0.1|确定要改，请输入 127.0.0.1", "127.0.0.1")
+	p.press("Change it anyway|仍然修改")
+	p.await("the zone is saved", `!document.querySelector('dialog[open]')`)
+	s.pushRules("night?promote=all", "name: night\nrules: [{when: visit.slug == \"none\", then: deny}]\n")
 }

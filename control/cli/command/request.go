@@ -86,12 +86,23 @@ func domainPath(name string) string { return "/v1/domains/" + url.PathEscape(nam
 
 // ChangeDomain changes some fields of a domain, or registers it.
 func (s *Session) ChangeDomain(ctx context.Context, name string, fields map[string]any, change client.Change) (*client.Domain, *client.Response, error) {
+	return s.ChangeDomainUnder(ctx, Guard{}, name, fields, change)
+}
+
+// ChangeDomainUnder is ChangeDomain for a change that may decide visits.
+func (s *Session) ChangeDomainUnder(
+	ctx context.Context, guard Guard, name string, fields map[string]any, change client.Change,
+) (*client.Domain, *client.Response, error) {
 	whole, etag, err := s.ReadWhole(ctx, domainPath(name), "name", "revision")
 	if err != nil && !errors.Is(err, client.ErrNotFound) {
 		return nil, nil, s.Explain(err)
 	}
 	maps.Copy(whole, fields)
 	d := &client.Domain{}
-	got, err := s.Do(ctx, client.Call{Method: http.MethodPut, Path: domainPath(name), Change: change, Body: whole, IfMatch: etag}, d)
+	put := client.Call{
+		Method: http.MethodPut, Path: domainPath(name), Query: guard.AddTo(nil),
+		Change: change, Body: whole, IfMatch: etag,
+	}
+	got, err := s.Do(ctx, put, d)
 	return d, got, s.Explain(err)
 }

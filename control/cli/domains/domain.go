@@ -142,6 +142,7 @@ func setCommand(c *command.Line) *cobra.Command {
 	var robots string
 	var reserved, schemes []string
 	site := &siteFlags{}
+	caution := &command.Caution{}
 	cmd := &cobra.Command{
 		Use: "set DOMAIN", Short: "Register a domain or change its settings", Args: usage.Args("the domain"),
 		Long: "Register a domain or change its settings. Settings that are not given as flags stay the same, and an empty value removes a setting.",
@@ -184,7 +185,7 @@ func setCommand(c *command.Line) *cobra.Command {
 			if err := site.read(c, cmd, args[0], fields); err != nil {
 				return err
 			}
-			return setDomain(cmd.Context(), c, args[0], fields, w.Change())
+			return setDomain(cmd.Context(), c, caution, args[0], fields, w.Change())
 		},
 	}
 	flags := cmd.Flags()
@@ -202,16 +203,23 @@ func setCommand(c *command.Line) *cobra.Command {
 	flags.Int("default-status", 0, "default redirect status `code` of new links: 301, 302, 307 or 308; 0: the default of 302")
 	flags.StringVar(&robots, "robots-txt", "", "`file` to serve as /robots.txt, or - for standard input; empty: the default")
 	site.register(c, cmd)
+	caution.Register(cmd, "the `domain`")
 	w.Register(cmd)
 	return cmd
 }
 
-func setDomain(ctx context.Context, c *command.Line, name string, fields map[string]any, change client.Change) error {
+func setDomain(
+	ctx context.Context, c *command.Line, caution *command.Caution,
+	name string, fields map[string]any, change client.Change,
+) error {
 	s, err := c.Connect()
 	if err != nil {
 		return err
 	}
-	d, got, err := s.ChangeDomain(ctx, name, fields, change)
+	send := func(guard command.Guard) (*client.Domain, *client.Response, error) {
+		return s.ChangeDomainUnder(ctx, guard, name, fields, change)
+	}
+	d, got, err := command.Guarded(c, caution, name, send)
 	if err != nil {
 		return err
 	}

@@ -307,7 +307,7 @@ func TestSetCommandsAreListed(t *testing.T) {
 		}
 		found++
 		test := setCommands[group[1]]
-		known := strings.Fields(test.untried + " help wait no-wait")
+		known := strings.Fields(test.untried + " help wait no-wait strict yes")
 		for _, change := range test.flags {
 			known = append(known, change.flag)
 		}

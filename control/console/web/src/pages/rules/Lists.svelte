@@ -8,7 +8,7 @@
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls, number } from '../../text/format';
-	import Confirm from './Confirm.svelte';
+	import Confirm from '../../subjects/guard/Confirm.svelte';
 	import { rulesWords as w } from './words';
 
 	/** A list that the rules ask: its entries can be added, found, removed and taken back here. */

@@ -11,7 +11,7 @@
 	import Note from '../../parts/Note.svelte';
 	import Segments from '../../parts/Segments.svelte';
 	import { common } from '../../text/common';
-	import Confirm from './Confirm.svelte';
+	import Confirm from '../../subjects/guard/Confirm.svelte';
 	import { platformWords as w } from './platformWords';
 
 	/** Edits a platform; null: adds one. */

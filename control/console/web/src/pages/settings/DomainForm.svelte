@@ -1,7 +1,7 @@
 <script lang="ts">
 	import { untrack } from 'svelte';
 	import { api, onceKey, type Domain } from '../../api/client';
-	import { fieldError, errorMessage } from '../../api/problem';
+	import { fieldError, errorMessage, risksOf } from '../../api/problem';
 	import { settle } from '../../api/settle';
 	import { ifMatch, isTaken } from '../../api/version';
 	import { toWrong } from '../../app/focus';
@@ -11,6 +11,7 @@
 	import Draft from '../../parts/Draft.svelte';
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
+	import Confirm from '../../subjects/guard/Confirm.svelte';
 	import { common } from '../../text/common';
 	import { ownZone, zoneHint, zoneName, zoneOf, zones } from '../../text/zone';
 	import { itemWords } from '../../text/itemWords';
@@ -53,7 +54,10 @@
 
 	const guestForm = $derived(`${was?.guest_url ?? location.origin}/guest?domain=${host}`);
 
-	async function save() {
+	/** Rules about the time of day follow the zone, so another one may turn visitors away. */
+	const risks = $derived(risksOf(error));
+
+	async function save(confirm?: string) {
 		const known = was?.time_zone && zone === zoneName(was.time_zone) ? was.time_zone : zoneOf(zone); // the list may lack one that was set elsewhere
 		wrongZone = zone.trim() !== '' && !known;
 		wrongHeader = wrongHeaderLine(site.headers);
@@ -84,8 +88,9 @@
 			delete body.root_url;
 		}
 		const header = { 'Idempotency-Key': onceKey(), ...ifMatch(was) };
+		const query = { strict: true, ...(confirm ? { confirm } : {}) };
 		const { data, error: wrong } = await settle(
-			api.PUT('/v1/domains/{domain}', { params: { path: { domain: host }, header }, body }),
+			api.PUT('/v1/domains/{domain}', { params: { path: { domain: host }, header, query }, body }),
 		);
 		busy = false;
 		error = data ? undefined : wrong;
@@ -179,10 +184,12 @@
 		</label>
 	{/if}
 	<SiteFields bind:site bind:wrongHeader {error} />
-	{#if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
+	{#if risks.length}
+		<Confirm name={host} {risks} {busy} onconfirm={() => save(host)} />
+	{:else if error && !isTaken(error, was)}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 	{#snippet actions()}
 		<Button onclick={() => (open = false)}>{common().cancel}</Button>
-		<Button kind="main" {busy} disabled={!host} onclick={save}>{common().save}</Button>
+		<Button kind="main" {busy} disabled={!host} onclick={() => save()}>{common().save}</Button>
 	{/snippet}
 </Dialog>
 

@@ -3,9 +3,9 @@
 	import Field from '../../parts/Field.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
-	import { rulesWords as w } from './words';
+	import { guardWords as w } from './words';
 
-	/** Says how a change of a list or a platform would harm many visitors, and asks for its name. */
+	/** Says how a change of a list, a platform or a domain would harm many visitors, and asks for its name. */
 	interface Props {
 		name: string;
 		risks: string[];
@@ -20,7 +20,7 @@
 
 <div {@attach reveal}>
 	{#each risks as risk (risk)}<Note kind="bad" title={w().risky}>{escapeControls(risk)}</Note>{/each}
-	<Field label={w().typeToChange(name)} bind:value={typed} maxlength={63} />
+	<Field label={w().typeToChange(name)} bind:value={typed} maxlength={253} />
 	<Button kind="tool" disabled={typed.trim() !== name} {busy} onclick={onconfirm}>{w().changeAnyway}</Button>
 </div>
 
