@@ -106,6 +106,7 @@ func showEntries(ctx context.Context, c *command.Line, list string) error {
 
 func putCommand(c *command.Line) *cobra.Command {
 	action, reason, source, skip, dry := "", "", "", false, false
+	var yes bool
 	cmd := &cobra.Command{
 		Use: "put NAME FILE", Short: "Replace a block list with the contents of a file", Args: usage.Args("the list's name", "the file, or - for standard input"),
 		Long: `Replace a block list with the contents of a file, or with standard input if FILE is -. Each line is one of:
@@ -123,9 +124,16 @@ A # starts a comment.`,
 			if err != nil {
 				return err
 			}
-			l, got, err := command.Ask(cmd.Context(), c, (*client.Client).PutBlocklist, client.PutBlocklistRequest{
-				Name: args[0], Action: action, Reason: reason, Source: source, SkipBad: skip, DryRun: dry, Body: client.Bytes(text, "text/plain"),
-			})
+			put := client.PutBlocklistRequest{
+				Name: args[0], Action: action, Reason: reason, Source: source, SkipBad: skip, DryRun: dry,
+			}
+			if !dry && !yes {
+				if err := previewPut(cmd.Context(), c, put, text); err != nil {
+					return err
+				}
+			}
+			put.Body = client.Bytes(text, "text/plain")
+			l, got, err := command.Ask(cmd.Context(), c, (*client.Client).PutBlocklist, put)
 			if err != nil || c.JSON {
 				return c.WriteUnless(err, got)
 			}
@@ -146,6 +154,7 @@ A # starts a comment.`,
 	cmd.Flags().StringVar(&reason, "reason", "", "`reason` shown on the page")
 	cmd.Flags().StringVar(&source, "source", "", "`text` that describes where the list comes from")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "show which links would be affected, without changing anything")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask or warn if it blocks existing links")
 	cmd.Flags().BoolVar(&skip, "skip-bad", false, "skip lines that are not valid entries")
 	usage.Complete(cmd, "action", cobra.FixedCompletions([]string{"refuse", "ban"}, cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "reason", cobra.NoFileCompletions)

@@ -64,7 +64,7 @@ func (g *Caution) Register(cmd *cobra.Command, what string) {
 
 // Send makes the change of something with a name, and shows the warnings of its answer.
 func (g *Caution) Send(c *Line, name string, send func(Guard) (*client.Response, error)) (*client.Response, error) {
-	mayAsk := !g.Strict && c.isAtTerminal()
+	mayAsk := !g.Strict && c.IsAtTerminal()
 	got, err := send(g.guard(name, g.Strict || mayAsk))
 	if mayAsk && isGuardUnknown(err) {
 		got, err = send(g.guard(name, false))
@@ -134,8 +134,8 @@ func (g *Caution) ask(c *Line, name string, risks []string) bool {
 	return true
 }
 
-// isAtTerminal reports whether a person both reads the output and types the input.
-func (c *Line) isAtTerminal() bool {
+// IsAtTerminal reports whether a person both reads the output and types the input.
+func (c *Line) IsAtTerminal() bool {
 	in, _ := c.Stdin.(*os.File)
 	out, _ := c.Stdout.(*os.File)
 	return in != nil && out != nil && !c.JSON && term.IsTerminal(int(in.Fd())) && term.IsTerminal(int(out.Fd()))
