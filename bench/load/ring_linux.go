@@ -194,12 +194,23 @@ func (r *ring) received(i int32, c *lane, b []byte) {
 	r.receive(i, false)
 }
 
-// hangUp shuts the connection down first if requests are pending: they would keep it open.
+// hangUp shuts the connection down first if requests are pending: they would keep it open. They name it by its
+// descriptor, which another connection may get next, so the kernel must have them before and end them before it is
+// closed.
 func (r *ring) hangUp(c *lane) {
 	if c.asked > 0 {
+		r.enter()
 		_ = unix.Shutdown(c.fd, unix.SHUT_RDWR) // it may not be connected
+		r.enter()
 	}
 	_ = unix.Close(c.fd) // the result does not matter
+}
+
+// enter submits what is queued. The next wait returns its error.
+func (r *ring) enter() {
+	if r.err == nil {
+		r.err = r.queue.Enter()
+	}
 }
 
 func (r *ring) close() {
