@@ -203,7 +203,12 @@ func (s *session) SetIdle(idle bool) {
 
 // Close returns an idle connection to its loop and closes others.
 func (s *session) Close() error {
-	if s.Return() || !s.ended.CompareAndSwap(false, true) {
+	isReturned := s.Return()
+	if isReturned {
+		return nil
+	}
+	wasEnded := s.ended.Swap(true)
+	if wasEnded {
 		return nil
 	}
 	return s.Conn.Close()

@@ -49,7 +49,12 @@ func (c *Conn) SetIdle(idle bool) { c.handed.SetIdle(idle) }
 
 // Close returns an idle connection to its loop and closes others.
 func (c *Conn) Close() error {
-	if !c.ended.CompareAndSwap(false, true) || c.handed.Return() {
+	wasEnded := c.ended.Swap(true)
+	if wasEnded {
+		return nil
+	}
+	isReturned := c.handed.Return()
+	if isReturned {
 		return nil
 	}
 	return c.Conn.Close()
