@@ -11,13 +11,14 @@ import (
 const (
 	// clockSyncInterval is how often a node asks the leader for the time.
 	clockSyncInterval = time.Second
-	// maxClockRoundTrip is how long the answer may take; the clock is wrong by half of
+	// maxClockRoundTrip is how long an answer may take to set the clock, which is then wrong by half of
 	// that at most.
 	maxClockRoundTrip = 500 * time.Millisecond
 	// maxClockDrift is how far a node's clock may move from the cluster's time before that counts as a jump.
 	maxClockDrift = time.Second
-	// freshTimeout is how long a node counts as up to date after it had all that its leader had.
-	freshTimeout = 3 * time.Second
+	// freshTimeout is how long a node counts as up to date after it had all that its leader had. That is as long
+	// as it may take to confirm it again.
+	freshTimeout = contactTimeout + applyTimeout
 	// clockSaveInterval is how often a node saves its time to disk. After a crash it
 	// tells from that whether it was down for long.
 	clockSaveInterval = 10 * time.Minute
@@ -118,7 +119,7 @@ func (c *clock) run(ctx context.Context) {
 	wrong := false
 	for {
 		changed := c.store.LeaderChange()
-		c.sync(ctx)
+		c.sync(ctx, changed)
 		wrong = c.logSkew(wrong)
 		mark := c.jumps.mark() // also detects jumps
 		if time.Since(saved) >= clockSaveInterval {
@@ -157,31 +158,52 @@ func (c *clock) logSkew(wasWrong bool) (wrong bool) {
 }
 
 // sync learns the cluster's time: from the leader, or from the voters if this node leads or has not learned it yet.
-func (c *clock) sync(ctx context.Context) {
+func (c *clock) sync(ctx context.Context, leaderChanged <-chan struct{}) {
 	_, address, self := c.store.Leader()
 	if !self && address != "" {
-		c.followLeader(ctx, address)
+		c.followLeader(ctx, address, leaderChanged)
 	}
 	if self || c.setting.Load() == nil {
 		c.followVoters(ctx)
 	}
 }
 
-// followLeader asks the leader for the time, and what it has applied.
-func (c *clock) followLeader(ctx context.Context, address string) {
-	ctx, cancel := context.WithTimeout(ctx, maxClockRoundTrip)
+// followLeader takes the leader's time, and notes when this node has what the leader has applied. It waits as long
+// as edges do before they leave a node, but not for a leader that was replaced.
+func (c *clock) followLeader(ctx context.Context, address string, leaderChanged <-chan struct{}) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-leaderChanged:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	index, err := c.askLeader(ctx, address)
+	if err != nil {
+		return // The next attempt follows soon.
+	}
+	applying, stop := context.WithTimeout(ctx, applyTimeout)
+	defer stop()
+	if c.store.WaitApplied(applying, index) == nil {
+		c.lastFresh.Store(int64(time.Since(c.started)))
+	}
+}
+
+// askLeader returns the index that the leader has applied. An answer that comes quickly also sets the clock.
+func (c *clock) askLeader(ctx context.Context, address string) (index uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, contactTimeout)
 	defer cancel()
 	asked := time.Now()
 	index, leaderTime, err := c.peers.ReadIndex(ctx, address)
+	if err != nil {
+		return 0, err
+	}
 	answered := time.Now()
-	if err == nil {
-		c.keeping.leaderApplied(index, c.store.Applied(), answered)
+	c.keeping.leaderApplied(index, c.store.Applied(), answered)
+	if answered.Sub(asked) <= maxClockRoundTrip {
+		c.follow(newClockReading(leaderTime, asked, answered))
 	}
-	if err != nil || answered.Sub(asked) > maxClockRoundTrip {
-		return // the next attempt follows soon
-	}
-	c.follow(newClockReading(leaderTime, asked, answered))
-	if c.store.WaitApplied(ctx, index) == nil {
-		c.lastFresh.Store(int64(time.Since(c.started)))
-	}
+	return index, nil
 }
