@@ -61,6 +61,7 @@ func (k *kit) judge(ctx context.Context) error {
 	s := k.summary
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.Checked = ctx.Err() == nil
 	s.Open, s.Links, s.Changes = open, len(k.history.keys()), k.ledger.count()
 	for _, f := range k.followers {
 		s.Snapshots += f.snapshots

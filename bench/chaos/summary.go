@@ -37,6 +37,7 @@ type Summary struct {
 	Outages    []time.Duration           `json:"outages,omitempty"` // from each kill of a leader to the next write
 	Judged     int                       `json:"long_outages"`      // of changes or visits, for which the witnesses were asked
 	Recovery   float64                   `json:"recovery"`          // seconds, the longest from the end of a fault to the next write
+	Checked    bool                      `json:"checked"`           // whether the checks at the end were all made
 	Open       []string                  `json:"open,omitempty"`    // links whose history took too long to check
 	Violations map[string][]string       `json:"violations"`        // by property
 	Meanwhile  map[string][]string       `json:"meanwhile"`         // what each process did before the first of them
@@ -154,7 +155,11 @@ func (s *Summary) WriteTable(to io.Writer) error {
 	if median, longest := s.Outage(); longest > 0 {
 		out.printf("leader killed %d times: writes accepted again after %d ms (median), %d ms (longest)", len(s.Outages), median.Milliseconds(), longest.Milliseconds())
 	}
-	out.printf("\nheld")
+	if s.Checked {
+		out.printf("\nheld")
+	} else {
+		out.printf("\nnot checked to the end")
+	}
 	for _, p := range properties {
 		if len(s.Violations[p]) == 0 {
 			note := ""
