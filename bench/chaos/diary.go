@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"suodi/control/client"
 	"suodi/control/lib/repeat"
 )
 
@@ -58,12 +59,25 @@ func (k *kit) observe(ctx context.Context) {
 				text = "did not respond: " + err.Error()
 			} else if text = fmt.Sprintf("reports %q as the leader", s.Leader); healthyVoters(s) != len(k.nodes) {
 				for _, node := range s.Nodes {
-					text += fmt.Sprintf("; %s: healthy %t, %s %s", node.ID, node.Healthy, node.State, node.Error)
+					text += "; " + describeHealth(node)
 				}
 			}
 			if ctx.Err() == nil {
 				k.diary.note(p.host, text)
 			}
 		}
+	}
+}
+
+// describeHealth says whether a node is healthy, and what its status shows of the cause if it is not.
+func describeHealth(node client.NodeStatus) string {
+	switch {
+	case node.Healthy:
+		return fmt.Sprintf("%s: healthy, %s", node.ID, node.State)
+	case node.CatchingUp:
+		return fmt.Sprintf("%s: catching up, %d changes behind, heard from its leader %d ms ago",
+			node.ID, node.Behind, node.ContactMS)
+	default:
+		return fmt.Sprintf("%s: not healthy, %s %s", node.ID, node.State, node.Error)
 	}
 }
