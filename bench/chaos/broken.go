@@ -101,7 +101,8 @@ func (k *kit) freeze(ctx context.Context, p *process, r *rand.Rand) error {
 				break
 			}
 			if time.Now().After(deadline) || !repeat.Sleep(ctx, 50*time.Millisecond) {
-				return fmt.Errorf("edge %s did not receive /%s while %s is frozen: status %d: %w", edge.host, slug, p.host, statusOf(answer), err)
+				return fmt.Errorf("edge %s did not receive /%s while %s is frozen: %w",
+					edge.host, slug, p.host, failure(statusOf(answer), err))
 			}
 		}
 	}

@@ -2,8 +2,6 @@ package chaos
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"sync"
@@ -71,9 +69,9 @@ func (k *kit) countClicks(ctx context.Context) (clicks uint64, err error) {
 	const most = 60 // days, more than a clock jumps; each costs a read, which the race detector makes slow
 	days := url.Values{"from": {time.Now().AddDate(0, 0, -most).Format(time.DateOnly)}, "to": {time.Now().AddDate(0, 0, most).Format(time.DateOnly)}}
 	var total struct{ People, Bots uint64 }
-	status, err := k.call(ctx, k.nodes[0].host, http.MethodGet, "/v1/stats/totals?"+days.Encode(), "", nil, &total)
+	status, err := k.askUntilAnswered(ctx, k.nodes[0], "/v1/stats/totals?"+days.Encode(), &total)
 	if err != nil || status != http.StatusOK {
-		return 0, errors.Join(err, fmt.Errorf("status %d", status))
+		return 0, failure(status, err)
 	}
 	return total.People + total.Bots, nil
 }

@@ -159,7 +159,7 @@ func (k *kit) inTrash(ctx context.Context, slug string) error {
 			return fmt.Errorf("%s was removed from the trash because a clock jumped", slug)
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("list the trash: status %d: %w", status, err)
+			return fmt.Errorf("list the trash: %w", failure(status, err))
 		}
 	}
 }
@@ -173,7 +173,7 @@ func (k *kit) lead(ctx context.Context, p *process) error {
 			return nil
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("%s did not become the leader within %s: status %d: %w", p.id, recovery, status, err)
+			return fmt.Errorf("%s did not become the leader within %s: %w", p.id, recovery, failure(status, err))
 		}
 	}
 }

@@ -87,7 +87,7 @@ func (k *kit) list(ctx context.Context, host string) (map[string]string, error) 
 			if time.Now().Before(deadline) && repeat.Sleep(ctx, 200*time.Millisecond) {
 				continue
 			}
-			return nil, errors.Join(err, fmt.Errorf("status %d", status))
+			return nil, failure(status, err)
 		}
 		for _, l := range page.Links {
 			to[l.Slug] = l.URL

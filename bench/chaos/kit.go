@@ -244,7 +244,7 @@ func (k *kit) joinToken(ctx context.Context, role identity.Role, node string) (s
 		if err == nil && status == http.StatusCreated {
 			return made.Token, nil
 		}
-		last = fmt.Errorf("create a join token for %s: status %d: %w", node, status, err)
+		last = fmt.Errorf("create a join token for %s: %w", node, failure(status, err))
 		if !repeat.Sleep(ctx, 100*time.Millisecond) {
 			break
 		}

@@ -92,8 +92,8 @@ func (k *kit) isolate(ctx context.Context, r *rand.Rand) error {
 				break
 			}
 			if time.Since(begin) > isolatedMost || !repeat.Sleep(ctx, 200*time.Millisecond) {
-				return fmt.Errorf("edge %s still lacked /%s %s after %s was cut off: status %d: %w",
-					e.host, slug, time.Since(begin).Round(time.Second), p.host, statusOf(answer), err)
+				return fmt.Errorf("edge %s still lacked /%s %s after %s was cut off: %w",
+					e.host, slug, time.Since(begin).Round(time.Second), p.host, failure(statusOf(answer), err))
 			}
 		}
 	}
@@ -134,7 +134,7 @@ func (k *kit) listed(ctx context.Context, e *process) (edge listedEdge, err erro
 		if i := slices.IndexFunc(fleet.Edges, func(edge listedEdge) bool { return edge.ID == e.host }); i >= 0 {
 			return fleet.Edges[i], nil
 		}
-		err = fmt.Errorf("%s is missing from the fleet's list: status %d: %w", e.host, status, failed)
+		err = fmt.Errorf("%s is missing from the fleet's list: %w", e.host, failure(status, failed))
 	}
 	return edge, err
 }
@@ -207,7 +207,7 @@ func (k *kit) growLog(ctx context.Context) error {
 			continue
 		}
 		if tries++; tries > 10*len(k.nodes) || !repeat.Sleep(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("write a file for the domain: status %d: %w", status, err)
+			return fmt.Errorf("write a file for the domain: %w", failure(status, err))
 		}
 	}
 	return nil
@@ -223,7 +223,7 @@ func (k *kit) removeNode(ctx context.Context, p *process) error {
 			if err == nil && status < http.StatusMultipleChoices {
 				return nil
 			}
-			last = fmt.Errorf("remove node %s: status %d: %w", p.id, status, err)
+			last = fmt.Errorf("remove node %s: %w", p.id, failure(status, err))
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
 			return last

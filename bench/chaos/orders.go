@@ -2,8 +2,6 @@ package chaos
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -88,7 +86,7 @@ func (k *kit) judgeOrders(ctx context.Context) {
 		}
 		switch got := results.Now.Orders; {
 		case err != nil || status != http.StatusOK:
-			k.violated(propOrders, "%s returned no figures: %v", p.host, errors.Join(err, fmt.Errorf("status %d", status)))
+			k.violated(propOrders, "%s returned no figures: %v", p.host, failure(status, err))
 		case got > tried || got < accepted && !k.summary.had(losing):
 			k.violated(propOrders, "%s has %d orders; %d were accepted and %d reported", p.host, got, accepted, tried)
 		case details.People+details.Bots > visits:

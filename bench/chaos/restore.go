@@ -188,7 +188,7 @@ func (k *kit) createOutside(ctx context.Context, slug string, fields map[string]
 			return nil
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("link %s: status %d: %w", slug, status, err)
+			return fmt.Errorf("link %s: %w", slug, failure(status, err))
 		}
 	}
 }
@@ -216,7 +216,8 @@ func (k *kit) awaitAnswer(ctx context.Context, e *process, slug string, right fu
 			return nil
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 50*time.Millisecond) {
-			return fmt.Errorf("edge %s still responded to /%s with %d after %s: %w", e.host, slug, statusOf(answer), recovery, err)
+			return fmt.Errorf("edge %s still answered /%s wrongly after %s: %w",
+				e.host, slug, recovery, failure(statusOf(answer), err))
 		}
 	}
 }

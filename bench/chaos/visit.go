@@ -45,7 +45,7 @@ func (k *kit) makeStable(ctx context.Context) error {
 			break
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("set the trash retention: status %d: %w", status, err)
+			return fmt.Errorf("set the trash retention: %w", failure(status, err))
 		}
 	}
 	if err := k.createLate(ctx, sold, clickParameter); err != nil {
@@ -71,7 +71,7 @@ func (k *kit) awaitLinks(ctx context.Context, p *process) error {
 			continue
 		}
 		if time.Now().After(deadline) || !repeat.Sleep(ctx, 20*time.Millisecond) {
-			return fmt.Errorf("edge %s did not receive /%s: status %d: %w", p.host, slug, statusOf(answer), err)
+			return fmt.Errorf("edge %s did not receive /%s: %w", p.host, slug, failure(statusOf(answer), err))
 		}
 	}
 	return nil
@@ -145,4 +145,12 @@ func statusOf(a *bench.Answer) int {
 		return 0
 	}
 	return a.Status
+}
+
+// failure returns why a request was of no use: its error, or else the status that it was answered with.
+func failure(status int, err error) error {
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("status %d", status)
 }
