@@ -2,9 +2,11 @@ package control_test
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,12 +14,14 @@ import (
 	"suodi/control/lib/repeat"
 )
 
-// A node whose leader answers too slowly to set a clock by has all changes nevertheless. Operators wait for
-// "healthy" before they restart the next node, and the leader waits for it before it gives a vote.
-func TestClusterDistantNodeIsHealthy(t *testing.T) {
+// A node whose leader answers slowly has all changes nevertheless. Operators wait for "healthy" before they restart
+// the next node, and the leader waits for it before it gives a vote. The node also keeps the cluster's time.
+func TestClusterDistantNode(t *testing.T) {
 	t.Parallel()
+	var ahead atomic.Int64
 	c := newCluster(t, 1, false)
 	c.stop(0)
+	c.configs[0].Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	c.configs[0].Advertise = distantAddress(t, c.configs[0].Raft, 550*time.Millisecond)
 	c.start(0)
 	c.add()
@@ -29,6 +33,17 @@ func TestClusterDistantNodeIsHealthy(t *testing.T) {
 		}
 		return false
 	})
+
+	ahead.Store(int64(time.Hour))
+	messages := c.follow(1, "edge")
+	await.Until(t, "the distant node gives edges the time that the leader's clock was set to", func() bool {
+		select {
+		case m := <-messages:
+			return time.Until(time.Unix(0, m.GetHeartbeat().GetClusterTime())) > 30*time.Minute
+		default:
+			return false
+		}
+	})
 }
 
 // distantAddress returns an address that leads to a server, whose answers arrive after a delay.
@@ -38,20 +53,24 @@ func distantAddress(t *testing.T, server string, delay time.Duration) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = listener.Close() })
-	go func() {
+	var forwarding sync.WaitGroup
+	t.Cleanup(func() {
+		_ = listener.Close()
+		forwarding.Wait()
+	})
+	forwarding.Go(func() {
 		for {
 			near, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			go forwardLate(t, near, server, delay)
+			forwarding.Go(func() { forwardLate(t, near, server, delay) })
 		}
-	}()
+	})
 	return listener.Addr().String()
 }
 
-// forwardLate connects a client to a server until one of them closes, and delays what the server sends.
+// forwardLate connects a client to a server until one of them or the test ends, and delays what the server sends.
 func forwardLate(t *testing.T, client net.Conn, address string, delay time.Duration) {
 	t.Helper()
 	defer func() { _ = client.Close() }()
@@ -59,6 +78,7 @@ func forwardLate(t *testing.T, client net.Conn, address string, delay time.Durat
 	if err != nil {
 		return
 	}
+	defer context.AfterFunc(t.Context(), func() { _ = server.Close() })()
 	var copying sync.WaitGroup
 	defer copying.Wait()
 	copying.Go(func() {

@@ -11,14 +11,13 @@ import (
 const (
 	// clockSyncInterval is how often a node asks the leader for the time.
 	clockSyncInterval = time.Second
-	// maxClockRoundTrip is how long an answer may take to set the clock, which is then wrong by half of
-	// that at most.
+	// maxClockRoundTrip is how long an answer may take to set a clock that seems right, which is then wrong by
+	// half of that at most.
 	maxClockRoundTrip = 500 * time.Millisecond
 	// maxClockDrift is how far a node's clock may move from the cluster's time before that counts as a jump.
 	maxClockDrift = time.Second
-	// freshTimeout is how long a node counts as up to date after it had all that its leader had. That is as long
-	// as it may take to confirm it again.
-	freshTimeout = contactTimeout + applyTimeout
+	// freshTimeout is how long a node counts as up to date after it had all that its leader had.
+	freshTimeout = 3 * time.Second
 	// clockSaveInterval is how often a node saves its time to disk. After a crash it
 	// tells from that whether it was down for long.
 	clockSaveInterval = 10 * time.Minute
@@ -119,7 +118,7 @@ func (c *clock) run(ctx context.Context) {
 	wrong := false
 	for {
 		changed := c.store.LeaderChange()
-		c.sync(ctx, changed)
+		c.sync(ctx)
 		wrong = c.logSkew(wrong)
 		mark := c.jumps.mark() // also detects jumps
 		if time.Since(saved) >= clockSaveInterval {
@@ -158,28 +157,21 @@ func (c *clock) logSkew(wasWrong bool) (wrong bool) {
 }
 
 // sync learns the cluster's time: from the leader, or from the voters if this node leads or has not learned it yet.
-func (c *clock) sync(ctx context.Context, leaderChanged <-chan struct{}) {
+func (c *clock) sync(ctx context.Context) {
 	_, address, self := c.store.Leader()
 	if !self && address != "" {
-		c.followLeader(ctx, address, leaderChanged)
+		c.followLeader(ctx, address)
 	}
 	if self || c.setting.Load() == nil {
 		c.followVoters(ctx)
 	}
 }
 
-// followLeader takes the leader's time, and notes when this node has what the leader has applied. It waits as long
-// as edges do before they leave a node, but not for a leader that was replaced.
-func (c *clock) followLeader(ctx context.Context, address string, leaderChanged <-chan struct{}) {
-	ctx, cancel := context.WithCancel(ctx)
+// followLeader takes the leader's time, and notes when this node has what the leader has applied. For each of the
+// two it waits as long as edges do before they leave a node.
+func (c *clock) followLeader(ctx context.Context, address string) {
+	ctx, cancel := c.whileLeads(ctx, address)
 	defer cancel()
-	go func() {
-		select {
-		case <-leaderChanged:
-			cancel()
-		case <-ctx.Done():
-		}
-	}()
 	index, err := c.askLeader(ctx, address)
 	if err != nil {
 		return // The next attempt follows soon.
@@ -191,7 +183,7 @@ func (c *clock) followLeader(ctx context.Context, address string, leaderChanged 
 	}
 }
 
-// askLeader returns the index that the leader has applied. An answer that comes quickly also sets the clock.
+// askLeader returns the index that the leader has applied. Unless it fails, the cluster's time is known afterwards.
 func (c *clock) askLeader(ctx context.Context, address string) (index uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, contactTimeout)
 	defer cancel()
@@ -202,8 +194,23 @@ func (c *clock) askLeader(ctx context.Context, address string) (index uint64, er
 	}
 	answered := time.Now()
 	c.keeping.leaderApplied(index, c.store.Applied(), answered)
-	if answered.Sub(asked) <= maxClockRoundTrip {
-		c.follow(newClockReading(leaderTime, asked, answered))
+	roundTrip := answered.Sub(asked)
+	if roundTrip > contactTimeout { // This process was stopped while the answer waited.
+		return 0, context.DeadlineExceeded
+	}
+	reading := newClockReading(leaderTime, asked, answered)
+	if c.isImprovedBy(reading, roundTrip) {
+		c.follow(reading)
 	}
 	return index, nil
+}
+
+// isImprovedBy reports whether a reading of the leader's clock tells the time better than this node knows it. A slow
+// answer does only if the time is not known yet, or differs by more than the delay can explain.
+func (c *clock) isImprovedBy(reading *clockReading, roundTrip time.Duration) bool {
+	current := c.current()
+	if current == nil || roundTrip <= maxClockRoundTrip {
+		return true
+	}
+	return reading.aheadOf(current).Abs() > roundTrip
 }
