@@ -89,6 +89,7 @@ func TestSlipsAreNamed(t *testing.T) {
 		`{when: 'visit.language in ["fr"]', then: deny}`:                                      `startsWith("fr")`,
 		`{when: 'visit.language in ["fr", "fr-FR"]', then: deny}`:                             "",
 		`{when: 'visit.referrer.startsWith("https://www.rival.example")', then: deny}`:        `== "rival.example"`,
+		`{when: 'visit.referrer_host in ["a.example", "www.b.example"]', then: deny}`:         `write "b.example"`,
 		`{when: 'visit.referrer.startsWith("android-app://")', then: deny}`:                   "",
 		`{when: 'visit.path.startsWith("/p/")', then: deny}`:                                  "paths: all",
 		`{when: 'true', then: pass, headers: {X-A: b}}, {when: visit.bot, then: deny}`:        "no visit gets here",

@@ -347,6 +347,8 @@ func (n *linter) word(fact string, e ast.Expr, word string) {
 		} else {
 			n.bareLanguage(e, word)
 		}
+	case "visit.referrer_host":
+		n.hostWithWWW(e, word)
 	case "visit.requested_with":
 		if word != "" && word != "XMLHttpRequest" && !strings.Contains(word, ".") {
 			n.warn(e, "no visit has this value: visit.requested_with is an app's package, such as com.tencent.mm")

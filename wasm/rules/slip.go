@@ -113,6 +113,13 @@ func (n *linter) referrerBeginning(e ast.Expr, beginning string) {
 	}
 }
 
+// hostWithWWW warns of a referrer's host that is written as in a browser's address bar.
+func (n *linter) hostWithWWW(e ast.Expr, host string) {
+	if bare, hasWWW := strings.CutPrefix(host, "www."); hasWWW {
+		n.warn(e, "no visit has this value: visit.referrer_host leaves out www.; write %q", bare)
+	}
+}
+
 // pathWarning returns the warning about a rule that reads the path, in a rule set that does not say whether it runs
 // where no link is; nil if the rule does not.
 func pathWarning(c *checked) *Error {
