@@ -98,7 +98,10 @@ func (g *generator) placeholder(name string) (string, error) {
 	if plain := strings.TrimPrefix(name, "visit."); slices.Contains(known, plain) {
 		return "", fmt.Errorf("unknown placeholder {%s}; did you mean {%s}?", name, plain)
 	}
-	return "", fmt.Errorf("unknown placeholder {%s}%s", name, didYouMean(name, known))
+	if hint := didYouMean(name, known); hint != "" {
+		return "", fmt.Errorf("unknown placeholder {%s}%s", name, hint)
+	}
+	return "", fmt.Errorf("unknown placeholder {%s}; the placeholders are %s", name, strings.Join(known, ", "))
 }
 
 // ownDestination matches what people write for the link's own destination.

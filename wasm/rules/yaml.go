@@ -103,7 +103,7 @@ type field func(value *yaml.Node)
 // It reports whether n is a mapping.
 func (r *reader) mapping(n *yaml.Node, what string, fields map[string]field) bool {
 	if n.Kind != yaml.MappingNode {
-		r.fail(n, "%s is %s; it must have fields", what, describe(n))
+		r.fail(n, "%s is %s; it must have fields: %s", what, describe(n), strings.Join(keys(fields), ", "))
 		return false
 	}
 	seen := map[string]bool{}

@@ -84,6 +84,9 @@ func (c *Line) Describe(p *client.Problem) string {
 		} else if _, inner, found := strings.Cut(rest, "]."); found && inner != "name" {
 			label += " " + strings.TrimPrefix(inner, "when.")
 		}
+		if label == "body" && f.Message == p.Detail { // The message is a whole sentence.
+			label = ""
+		}
 		line := label
 		if f.Value != nil && f.Value != "" {
 			line += " " + quoteValue(f.Value)

@@ -148,7 +148,7 @@ func (f *ChainFields) strayParams() link.Problems {
 		if !slices.Contains(f.Filters, name) {
 			problems = append(problems, &link.FieldError{
 				Field:  "params." + name,
-				Reason: "is for a filter that is missing from the filters field",
+				Reason: "is for a filter that is not in the chain",
 				Hint:   "add the filter there, or leave its parameters out",
 			})
 		}
