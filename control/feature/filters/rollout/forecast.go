@@ -11,6 +11,7 @@ import (
 type Decision struct {
 	Action abi.Action
 	URL    string // for a route
+	Answer string // its status, added query and headers in words; empty: the usual ones
 	Failed bool   // the filter failed, and Action is that of its fail mode
 	Rule   uint32 // the number of the rule that decided, from 1; 0: none
 	Counts uint64 // abi.Visit's: which rules only counted it
@@ -143,12 +144,16 @@ func Compare(visits []abi.Visit, before, after []Decision, needs abi.Facts, plat
 	return f
 }
 
-// describe returns a decision, with the destination of a route.
+// describe returns a decision, with the destination of a route and what else its answer says.
 func describe(d Decision) string {
-	if d.URL == "" {
-		return d.String()
+	text := d.String()
+	if d.URL != "" {
+		text += " to " + d.URL
 	}
-	return d.String() + " to " + strings.ToValidUTF8(d.URL, "\uFFFD")
+	if d.Answer != "" {
+		text += " (" + d.Answer + ")"
+	}
+	return strings.ToValidUTF8(text, "\uFFFD")
 }
 
 func show(v *abi.Visit, platform func(uint8) string) Example {

@@ -96,6 +96,28 @@ func TestForecast(t *testing.T) {
 	}
 }
 
+// Visitors who still pass get something else if their destination gains a parameter, another status or a header.
+func TestForecastSeesAnswers(t *testing.T) {
+	visits := sample(t)
+	run := func(then string) []rollout.Decision {
+		t.Helper()
+		decisions, err := rollout.HostRunner{}.Run(t.Context(), compiled(t, `"true"`, then), nil, visits)
+		check(t, err)
+		return decisions
+	}
+	before := run("pass")
+	for answer, want := range map[string]string{
+		`add: {id: "0"}`:    "pass (?id=0)",
+		"status: 301":       "pass (301)",
+		"headers: {X-A: b}": "pass (X-A: b)",
+	} {
+		f := rollout.Compare(visits, before, run("pass\n    "+answer), 0, name)
+		if f.Changed != len(visits) || f.Diverted != 0 || f.Examples[0].After != want {
+			t.Errorf("%s: forecast %+v", answer, f)
+		}
+	}
+}
+
 func TestCompareSaysWho(t *testing.T) {
 	ids := []string{"browser", "wechat", "ios", "android", "googlebot"}
 	on := func(platform, system uint8) abi.Visit {

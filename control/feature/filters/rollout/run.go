@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"suodi/wasm"
 	"suodi/wasm/abi"
@@ -34,10 +36,28 @@ func (r HostRunner) Run(ctx context.Context, module, params []byte, visits []abi
 		}
 		slot.Visit = visits[i]
 		out := slot.Call(chain, 0, params)
-		decisions = append(
-			decisions,
-			Decision{Action: out.Action, URL: string(out.URL), Failed: out.Err != nil, Rule: slot.Rule(chain, 0, params), Counts: slot.Visit.Counts},
-		)
+		decisions = append(decisions, Decision{
+			Action: out.Action, URL: string(out.URL), Answer: describeAnswer(out), Failed: out.Err != nil,
+			Rule: slot.Rule(chain, 0, params), Counts: slot.Visit.Counts,
+		})
 	}
 	return decisions, nil
+}
+
+// describeAnswer returns Decision.Answer.
+func describeAnswer(out wasm.Outcome) string {
+	if out.Answer == nil {
+		return ""
+	}
+	var parts []string
+	if out.Answer.Status != 0 {
+		parts = append(parts, strconv.Itoa(out.Answer.Status))
+	}
+	if len(out.Added) > 0 {
+		parts = append(parts, "?"+string(out.Added))
+	}
+	for _, header := range out.Answer.Fields {
+		parts = append(parts, header.Name+": "+header.Value)
+	}
+	return strings.Join(parts, ", ")
 }
