@@ -179,13 +179,8 @@ func (s *Service) storeDomain(
 	}
 	op := &statepb.Operation{Operation: &statepb.Operation_PutDomain{PutDomain: put}}
 	check := s.guard.For(in.GuardInput)
-	// Rules about the time of day follow the domain's zone.
-	changesZone := old != nil && put.GetDomain().GetTimeZone() != old.GetTimeZone()
-	if changesZone || !slices.EqualFunc(put.GetDomain().GetFilters(), old.GetFilters(), isSameBinding) {
-		change := risk.Change{Kind: "domain", Name: string(name), Domain: name, Make: risk.By(op)}
-		if err := check.Assess(ctx, change); err != nil {
-			return nil, err
-		}
+	if err := s.assess(ctx, check, checker.View, op); err != nil {
+		return nil, err
 	}
 	_, result, err := s.Change(ctx, request, op)
 	if err != nil {
@@ -197,6 +192,26 @@ func (s *Service) storeDomain(
 	}
 	body.Warned = check.Finish(ctx)
 	return endpoint.Answer(result, body), nil
+}
+
+// assess has the guard judge those settings of a domain that decide visits, if an operation changes them.
+func (s *Service) assess(
+	ctx context.Context, check *filters.GuardCheck, view *catalog.View, op *statepb.Operation,
+) error {
+	wanted := op.GetPutDomain().GetDomain()
+	name := link.Domain(wanted.GetName())
+	old := view.Domains[name].Domain
+	change := risk.Change{Kind: "domain", Name: string(name), Domain: name}
+	// Rules about the time of day follow the domain's zone.
+	changesZone := old != nil && wanted.GetTimeZone() != old.GetTimeZone()
+	if changesZone || !slices.EqualFunc(wanted.GetFilters(), old.GetFilters(), isSameBinding) {
+		change.Make = risk.By(op)
+	}
+	var known []risk.Finding
+	if wanted.GetDefault() && view.Default != name {
+		known = s.guard.Assessor.AssessLeavingDefault(ctx, view.Default)
+	}
+	return check.Assess(ctx, change, known...)
 }
 
 func isSameBinding(a, b *feedpb.FilterBinding) bool { return proto.Equal(a, b) }
