@@ -286,6 +286,10 @@ var asked = []struct {
 	{id: "list-filters", method: "GET", path: "/v1/filters"},
 	{id: "get-filter", method: "GET", path: "/v1/filters/one"},
 	{id: "check-filter", method: "POST", path: "/v1/filters/one/check", body: `{"source":"name: one\nrules: []\n"}`},
+	{
+		id: "announce-link-changes", method: "POST", path: "/v1/guard/links",
+		body: `{"links":[{"domain":"go.example.com","slug":"a","allow":["ios"],"tags":null}]}`,
+	},
 	{id: "diff-filter", method: "GET", path: "/v1/filters/one/diff"},
 	{id: "get-filter-history", method: "GET", path: "/v1/filters/one/history"},
 	{id: "list-filter-versions", method: "GET", path: "/v1/filters/one/versions"},

@@ -129,7 +129,8 @@ var notOnce = map[string]string{
 	"explain-link": "changes nothing", "look-up-destination": "changes nothing", "sign-explain-header": "changes nothing", "link-qr-logo": "changes nothing", "link-qr-placements": "changes nothing", "decode-qr": "changes nothing",
 	"check-filter": "changes nothing", "try-filter": "changes nothing", "read-live-slot-code": "changes nothing",
 	"create-live-pass": "changes nothing", "renew-live-links": "only revokes links again",
-	"sign-live-slot": "changes nothing", "undo-live-slot-code": "requires If-Match",
+	"announce-link-changes": "only raises an event",
+	"sign-live-slot":        "changes nothing", "undo-live-slot-code": "requires If-Match",
 }
 
 // contentType returns the type of the bodies that an operation is sent.

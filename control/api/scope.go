@@ -222,6 +222,9 @@ var scopeOf = map[string]need{
 	"get-guard":            pushFilters,
 	"put-guard":            administer,
 
+	// What the guard finds is about the visits of all domains.
+	"announce-link-changes": needs(auth.LinksWrite),
+
 	"list-fleet":  readFleet,
 	"watch-fleet": readFleet,
 	"remove-edge": administer,

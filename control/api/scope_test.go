@@ -206,6 +206,8 @@ var rights = map[string]right{
 	"put-guard":            {"admin", "no"},
 	"put-chain":            {"filters:push", "no"},
 
+	"announce-link-changes": {"links:write", "no"},
+
 	"list-missing-paths":     {"clicks:read", "token"},
 	"delete-missing-paths":   {"links:write", "token"},
 	"redirect-missing-paths": {"links:write", "token"},

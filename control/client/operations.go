@@ -96,6 +96,25 @@ func (c *Client) AdoptWebhook(ctx context.Context, r AdoptWebhookRequest) (*Webh
 	return fetch[Webhook](ctx, c, Call{Method: http.MethodPost, Path: "/v1/webhooks/" + url.PathEscape(r.Name) + "/adopt", Change: r.Change})
 }
 
+// AnnounceLinkChangesRequest holds the parameters of AnnounceLinkChanges.
+type AnnounceLinkChangesRequest struct {
+	// Refuse the change with 409, unless it is confirmed, if it would refuse or divert more
+	// than a fifth of people or break a filter for them: now, once a limit is reached, or
+	// later. Default: as GET /v1/guard says; otherwise it is made with warnings and raises
+	// an event.
+	Strict bool `query:"strict"`
+	// The name of what is changed, or chain for the chain: make the change even though it
+	// would refuse or divert many people.
+	Confirm string `query:"confirm"`
+	Body    AnnouncedLinks
+}
+
+// AnnounceLinkChanges is POST /v1/guard/links: have the guard judge changes of many
+// links together before they are made; the name that confirms them is links.
+func (c *Client) AnnounceLinkChanges(ctx context.Context, r AnnounceLinkChangesRequest) (*AnnounceLinksResult, *Response, error) {
+	return fetch[AnnounceLinksResult](ctx, c, Call{Method: http.MethodPost, Path: "/v1/guard/links", Query: query(r), Body: r.Body, NoKey: true, Repeatable: true})
+}
+
 // ApproveApplicantRequest holds the parameters of ApproveApplicant.
 type ApproveApplicantRequest struct {
 	// true: check the request and change nothing. If it would be accepted, the response is

@@ -70,6 +70,30 @@ type Affected struct {
 	Who string `json:"who"`
 }
 
+type AnnounceLinksResult struct {
+	// How they would refuse or divert many people.
+	Warnings []FieldError `json:"warnings,omitempty"`
+}
+
+type AnnouncedLink struct {
+	Allow    Patch[[]string] `json:"allow,omitzero"`
+	Campaign Patch[string]   `json:"campaign,omitzero"`
+	// It is about to be deleted.
+	Deleted     Patch[bool]           `json:"deleted,omitzero"`
+	Domain      string                `json:"domain"`
+	FallbackURL Patch[string]         `json:"fallback_url,omitzero"`
+	Filters     Patch[[]link.Binding] `json:"filters,omitzero"`
+	Guard       Patch[[]string]       `json:"guard,omitzero"`
+	Slug        string                `json:"slug"`
+	State       Patch[string]         `json:"state,omitzero"`
+	Tags        Patch[[]string]       `json:"tags,omitzero"`
+}
+
+type AnnouncedLinks struct {
+	// Those that would be refused are left out.
+	Links []AnnouncedLink `json:"links"`
+}
+
 type Answer struct {
 	// Query that is added to the link's own destination.
 	Added string `json:"added,omitempty"`

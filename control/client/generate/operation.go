@@ -27,7 +27,7 @@ var safe = map[string]bool{
 var repeatable = map[string]bool{
 	"cancel-edit": true, "cancel-import": true, "end-session": true, "end-sessions": true, "finalize-cluster": true, "remove-node": true, "renew-live-links": true,
 	"set-voters": true, "undo-conversion-import": true, "undo-path-redirects": true, "check-site-addresses": true,
-	"put-sitemap": true,
+	"put-sitemap": true, "announce-link-changes": true,
 }
 
 // uploads are how long the API gives the bodies of operations to arrive, where that is
@@ -55,7 +55,8 @@ func generate(api *document) (map[string]string, error) {
 	if err := checkNames(schemas); err != nil {
 		return nil, err
 	}
-	w := &writer{schemas: schemas, requests: sent(api), patches: map[string]bool{}, types: map[string]string{}}
+	patches := map[string]bool{"AnnouncedLink": true} // It describes a patch, although it is posted.
+	w := &writer{schemas: schemas, requests: sent(api), patches: patches, types: map[string]string{}}
 	var methods []string
 	for _, path := range slices.Sorted(maps.Keys(api.Paths)) {
 		for _, method := range []string{"get", "post", "put", "patch", "delete"} {

@@ -50,13 +50,13 @@ type GuardCheck struct {
 func (g *Guard) For(input GuardInput) *GuardCheck { return &GuardCheck{guard: g, input: input} }
 
 // Assess returns a problem if a change must be confirmed first. Known are findings that the caller has made itself;
-// a change without Make has no others.
+// a change that cannot be rehearsed has no others.
 func (c *GuardCheck) Assess(ctx context.Context, change risk.Change, known ...risk.Finding) error {
 	c.change, c.findings = change, nil
 	if c.input.Confirm == change.Name {
 		return nil
 	}
-	if change.Make != nil {
+	if change.CanBeRehearsed() {
 		found, err := c.guard.Assessor.Assess(ctx, change)
 		if err != nil {
 			return err

@@ -33,6 +33,10 @@ func (s *Service) registerGuard(to *endpoint.Operations) {
 		"put-guard", "PUT /v1/guard", "filters",
 		"Set whether risky changes of rules must be confirmed",
 	), s.putGuard)
+	endpoint.Register(to, endpoint.Operation(
+		"announce-link-changes", "POST /v1/guard/links", "filters",
+		"Have the guard judge changes of many links together before they are made; the name that confirms them is links",
+	), s.announceLinkChanges)
 }
 
 func (s *Service) getGuard(ctx context.Context, _ *struct{}) (*guardOutput, error) {

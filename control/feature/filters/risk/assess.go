@@ -32,6 +32,9 @@ type Assessor struct {
 // Assess returns the findings about a change. One that the state would refuse has none.
 func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error) {
 	recent, unheard := a.recentPeople(ctx)
+	if unheard == nil && change.missesAll(recent) {
+		return nil, nil
+	}
 	var c *comparison
 	err := a.Stage.Backend.ReadLatest(ctx, func(r raftstore.Reader) (err error) {
 		c, err = a.rehearse(ctx, r, change, recent)
@@ -105,15 +108,21 @@ func (a *Assessor) rehearse(
 	if err != nil {
 		return nil, err
 	}
-	if err := change.Make(ctx, rehearsal{draft, c.now}); err != nil {
-		return nil, err
+	if change.Make != nil {
+		if err := change.Make(ctx, rehearsal{draft, c.now}); err != nil {
+			return nil, err
+		}
 	}
 	visited := slices.Concat(c.earlier.links(), c.few.links(), c.sites, c.domains)
-	edges := len(a.Stage.Backend.Edges())
-	if c.before, err = readSetup(r, visited, edges, &a.Stage.Sets); err != nil {
+	before, after, err := change.readVersions(r, visited)
+	if err != nil {
 		return nil, err
 	}
-	c.after, err = readSetup(draft, visited, edges, a.Stage.Sets.Copy())
+	edges := len(a.Stage.Backend.Edges())
+	if c.before, err = readSetup(r, visited, before, edges, &a.Stage.Sets); err != nil {
+		return nil, err
+	}
+	c.after, err = readSetup(draft, visited, after, edges, a.Stage.Sets.Copy())
 	return c, err
 }
 

@@ -24,7 +24,12 @@ type Change struct {
 	IsUrgent bool
 	// Make makes it, in a store that only rehearses.
 	Make func(ctx context.Context, store blocklist.Store) error
+	// Links has what it does to links, if it has no Make. Only those that were visited lately are read.
+	Links map[link.Key]LinkChange
 }
+
+// CanBeRehearsed reports whether the change says what it does.
+func (c Change) CanBeRehearsed() bool { return c.Make != nil || len(c.Links) > 0 }
 
 // Subject names what is changed.
 func (c Change) Subject() string {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/staging"
 	"suodi/wasm"
 	"suodi/wasm/abi"
 	"suodi/wasm/meter"
@@ -66,6 +67,12 @@ func (e *edge) decide(sample *rollout.Sample, from address) (result fate) {
 	defer slot.Release()
 	slot.Visit = sample.Visit
 	slot.Visit.IP = from
+	if visited, isChanged := e.links[sample.Link]; isChanged {
+		if closed, isClosed := closedFate(visited); isClosed {
+			return closed
+		}
+		staging.SetLinkFields(&slot.Visit, visited, e.platforms)
+	}
 	e.request.Visit = &sample.Visit
 	slot.Visit.More = &e.request
 	chain := slot.Chain()

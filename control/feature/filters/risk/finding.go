@@ -26,7 +26,11 @@ const (
 )
 
 // cause is the filter, and its rule if that is known, by which visits are harmed.
-type cause struct{ filter, rule string }
+type cause struct {
+	filter, rule string
+	// isClosedLink says that no filter is asked, since the link is deleted or not active.
+	isClosedLink bool
+}
 
 // Finding is a reason to think that a change is a mistake, as a sentence.
 type Finding string
@@ -115,6 +119,8 @@ func (t *toll) finding(occasion string) Finding {
 		text += "; " + occasion
 	}
 	switch why := t.mainCause(); {
+	case why.isClosedLink:
+		text += "; the cause is that links are deleted, paused, archived or banned"
 	case why.rule != "":
 		text += fmt.Sprintf("; the cause is the rule %s of the filter %s", strconv.Quote(why.rule), why.filter)
 	case why.filter != "":

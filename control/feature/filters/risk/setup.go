@@ -1,6 +1,7 @@
 package risk
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,6 +27,8 @@ type setup struct {
 	plan        wasm.Plan
 	// bound has the filters that each visited link and its domain bind.
 	bound map[link.Key][]*feedpb.FilterBinding
+	// links replace those that are stored, and what edges recorded of them.
+	links versions
 	lists list.Sets
 	zones zoneOf
 
@@ -46,8 +49,10 @@ type setup struct {
 }
 
 // readSetup returns the setup for the visits to some links.
-func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedlist.Cache) (*setup, error) {
-	s := &setup{edges: edges, readsHeaders: map[string]bool{}}
+func readSetup(
+	r raftstore.Reader, visited []link.Key, links versions, edges int, lists *namedlist.Cache,
+) (*setup, error) {
+	s := &setup{links: links, edges: edges, readsHeaders: map[string]bool{}}
 	stored, err := state.Platforms(r)
 	if err != nil {
 		return nil, err
@@ -59,7 +64,7 @@ func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedli
 	if s.zones, err = catalog.ReadTimeZones(r); err != nil {
 		return nil, err
 	}
-	if s.bound, err = readBound(r, visited); err != nil {
+	if s.bound, err = readBound(r, visited, links); err != nil {
 		return nil, err
 	}
 	if err := s.readPlan(r); err != nil {
@@ -69,7 +74,7 @@ func readSetup(r raftstore.Reader, visited []link.Key, edges int, lists *namedli
 	return s, err
 }
 
-func readBound(r raftstore.Reader, visited []link.Key) (map[link.Key][]*feedpb.FilterBinding, error) {
+func readBound(r raftstore.Reader, visited []link.Key, links versions) (map[link.Key][]*feedpb.FilterBinding, error) {
 	domains, err := state.Domains(r)
 	if err != nil {
 		return nil, err
@@ -83,7 +88,8 @@ func readBound(r raftstore.Reader, visited []link.Key) (map[link.Key][]*feedpb.F
 		bound[key] = ofDomain[key.Domain]
 	}
 	err = state.GetLinks(r, visited, func(i int, found *link.Link) {
-		bound[visited[i]] = slices.Concat(ofDomain[visited[i].Domain], state.FromBindings(found.Filters))
+		own := cmp.Or(links[visited[i]], found).Filters
+		bound[visited[i]] = slices.Concat(ofDomain[visited[i].Domain], state.FromBindings(own))
 	})
 	return bound, err
 }

@@ -31,9 +31,11 @@ func AddLinkFacts(r raftstore.Reader, view *catalog.View, v *abi.Visit, now time
 	}
 	if visited != nil {
 		key = visited.Key()
-		if err := addFields(r, v, visited); err != nil {
+		platforms, err := Platforms(r)
+		if err != nil {
 			return err
 		}
+		SetLinkFields(v, visited, platforms)
 	}
 	secret, err := state.Secret(r)
 	if err != nil {
@@ -48,16 +50,14 @@ func AddLinkFacts(r raftstore.Reader, view *catalog.View, v *abi.Visit, now time
 	return nil
 }
 
-// addFields gives a visit those fields of its link that filters see.
-func addFields(r raftstore.Reader, v *abi.Visit, visited *link.Link) error {
-	v.Campaign = []byte(visited.Campaign)
+// SetLinkFields gives a visit those fields of its link that filters see, in place of any that it has.
+func SetLinkFields(v *abi.Visit, visited *link.Link, platforms *visit.Catalog) {
+	v.Facts |= abi.FactLink | abi.FactLabels
+	v.Campaign, v.Tags = []byte(visited.Campaign), nil
 	if len(visited.Tags) > 0 {
 		v.Tags = []byte("\n" + strings.Join(visited.Tags, "\n") + "\n")
 	}
-	platforms, err := Platforms(r)
-	if err != nil {
-		return err
-	}
+	v.Allow, v.Guard = abi.Set{}, abi.Set{}
 	for _, platform := range platforms.Entries() {
 		if slices.Contains(visited.Allow, platform.ID) {
 			v.Allow.Add(platform.Number)
@@ -66,5 +66,4 @@ func addFields(r raftstore.Reader, v *abi.Visit, visited *link.Link) error {
 			v.Guard.Add(platform.Number)
 		}
 	}
-	return nil
 }
