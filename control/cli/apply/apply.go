@@ -121,7 +121,8 @@ changed. --dry-run reports them too.
 
 A change that would refuse or divert more than a fifth of people is treated as by suodi filter push: see its help. Each
 change is judged when it is made, and by --dry-run as if it were the only one: a new filter that harms only with a new
-list is noticed when the list has been stored.
+list is noticed when the list has been stored. The changes and removals of existing links are judged together, under the
+name links. A block list is questioned if it blocks any existing link.
 
 Exit codes: 0 everything is as declared, 1 apply failed or the files have mistakes, 2 --dry-run found differences, or
 something is left to prune.`,
@@ -146,7 +147,7 @@ something is left to prune.`,
 	flags.StringVar(&a.owner, "owner", "", "`name` of the declaration (default: the name of the folder or file)")
 	flags.BoolVar(&a.dry, "dry-run", false, "show what would change, without changing anything")
 	flags.StringVar(&a.canary, "canary", "", "run changed filters on a `share` of the visits, such as 5%; apply again without it to activate them")
-	a.caution.Register(cmd, "`names` of filters, lists, platforms or domains, or chain")
+	a.caution.Register(cmd, "`names` of filters, lists, block lists, platforms or domains, or chain or links")
 	flags.BoolVar(&a.prune, "prune", false, "remove objects that belong to the declaration but are no longer in its files")
 	flags.BoolVar(&a.adopt, "adopt", false, "take over existing objects that do not belong to any declaration")
 	usage.Complete(cmd, "owner", cobra.NoFileCompletions)

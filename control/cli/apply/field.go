@@ -44,11 +44,14 @@ func (d *apiDescription) fieldsOf(operation string) []string {
 
 // tries reports whether an operation can be asked whether it would accept a request. Older control planes
 // would carry it out.
-func (d *apiDescription) tries(operation string) bool {
+func (d *apiDescription) tries(operation string) bool { return d.takes(operation, client.DryRunHeader) }
+
+// takes reports whether the control plane has an operation, and that has a parameter.
+func (d *apiDescription) takes(operation, parameter string) bool {
 	for _, methods := range d.Paths {
 		for _, o := range methods {
 			if o.OperationID == operation {
-				return slices.ContainsFunc(o.Parameters, func(p struct{ Name string }) bool { return p.Name == client.DryRunHeader })
+				return slices.Contains(o.Parameters, struct{ Name string }{parameter})
 			}
 		}
 	}

@@ -47,6 +47,7 @@ func (a *applying) execute(ctx context.Context) error {
 		{a.changesOf("template"), a.save, 1},
 		{a.changesOf("provider"), a.save, 1},
 		{a.changesOf("user"), a.save, 1},
+		{a.announcements(), a.announce, 1},
 		{a.changesOf("link"), a.save, command.MaxParallel},
 		{a.changesOf("campaign"), a.save, 1},
 		{a.changesOf("partner"), a.save, 1},
@@ -123,7 +124,7 @@ func (a *applying) send(ctx context.Context, request client.Call) (*client.Respo
 }
 
 // decidingKinds are those whose changes decide visits.
-var decidingKinds = []string{filterKind.name, listKind.name, "platform", "domain", "chain"}
+var decidingKinds = []string{filterKind.name, listKind.name, "platform", "domain", "chain", allLinks}
 
 // guardedChange is change for a thing that may decide visits. It makes the request anew for each try, because a body
 // is read only once.
@@ -148,17 +149,23 @@ func (a *applying) changeOwnership(ctx context.Context, how string, things []str
 	return a.change(ctx, client.Call{Method: http.MethodPatch, Path: "/v1/ownerships/" + url.PathEscape(a.owner), Body: map[string]any{how: things}})
 }
 
-// save creates or changes a thing: declared fields override the current ones.
+// wanted returns all fields that a thing is to have: declared ones override the current ones.
+func (c *change) wanted() map[string]any {
+	fields := map[string]any{}
+	maps.Copy(fields, c.is)
+	for _, field := range c.declared.kind.shown {
+		delete(fields, field)
+	}
+	maps.Copy(fields, c.declared.fields)
+	return fields
+}
+
+// save creates or changes a thing.
 func (a *applying) save(ctx context.Context, c *change) error {
 	if c.declared.kind.name == "link" {
 		return a.putLink(ctx, c)
 	}
-	body := map[string]any{}
-	maps.Copy(body, c.is)
-	for _, field := range c.declared.kind.shown {
-		delete(body, field)
-	}
-	maps.Copy(body, c.declared.fields)
+	body := c.wanted()
 	if a.trying {
 		body = a.alone(body)
 	}

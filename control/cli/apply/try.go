@@ -33,9 +33,10 @@ func (a *applying) try(ctx context.Context) error {
 	}
 	a.trying = true
 	defer func() { a.trying = false }()
-	found := make([]error, len(a.changes))
-	err := command.Parallel(ctx, command.MaxParallel, len(a.changes), func(ctx context.Context, i int) error {
-		c := a.changes[i]
+	changes := slices.Concat(a.changes, a.announcements())
+	found := make([]error, len(changes))
+	err := command.Parallel(ctx, command.MaxParallel, len(changes), func(ctx context.Context, i int) error {
+		c := changes[i]
 		if found[i] = c.wrong; c.declared != nil && c.wrong == nil {
 			found[i] = a.unknownField(c)
 		}
@@ -83,6 +84,13 @@ func (a *applying) tryOne(ctx context.Context, c *change) error {
 	switch {
 	case c.Action == removal:
 		return a.remove(ctx, c)
+	case kind == allLinks:
+		return a.announce(ctx, c)
+	case kind == blocklistKind.name:
+		if err := a.save(ctx, c); err != nil {
+			return err
+		}
+		return a.heedBlocked(ctx, c)
 	case kind == "chain":
 		if len(a.changesOf(filterKind.name)) > 0 {
 			return nil

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"os"
 	"slices"
@@ -22,6 +23,9 @@ import (
 
 // AboutVisits is the location of the warnings that a change would refuse or divert many people.
 const AboutVisits = "visits"
+
+// errDeclined says that somebody was asked for the name of a risky change, and did not type it.
+var errDeclined = errors.New("nothing was changed")
 
 // Caution is the flags of a change that decides visits. If it would refuse or divert many people, a person at a
 // terminal is asked for its name, and a script gets a warning.
@@ -71,7 +75,7 @@ func (g *Caution) Send(c *Line, name string, send func(Guard) (*client.Response,
 	}
 	if risks := Risks(err); mayAsk && len(risks) > 0 {
 		if !g.ask(c, name, risks) {
-			return nil, errors.New("nothing was changed")
+			return nil, errDeclined
 		}
 		got, err = send(g.guard(name, true))
 	}
@@ -94,6 +98,23 @@ func (g *Caution) Preview(c *Line, name string, send func(Guard) (*client.Respon
 		}
 	}
 	return got, unconfirmed(err, name)
+}
+
+// Heed treats a risk that the command has found itself as Send treats those of the control plane. With mayAsk false, a
+// person is only warned, too.
+func (g *Caution) Heed(c *Line, name, risk string, mayAsk bool) error {
+	switch {
+	case g.guard(name, false).Confirm != "":
+	case g.Strict:
+		detail := risk + "; nothing was changed; to go ahead, confirm with its name"
+		problem := &client.Problem{Type: client.NeedsConfirmation, Status: http.StatusConflict, Detail: detail}
+		return unconfirmed(problem, name)
+	case !mayAsk || !c.IsAtTerminal():
+		warnOf(c, name, []string{risk})
+	case !g.ask(c, name, []string{risk}):
+		return errDeclined
+	}
+	return nil
 }
 
 // Guarded is Caution.Send for an operation of the client.

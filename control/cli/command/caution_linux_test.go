@@ -71,3 +71,14 @@ func TestOnlyPeopleAreAsked(t *testing.T) {
 		}
 	}
 }
+
+// Somebody who does not type the name has reached the control plane all the same.
+func TestDecliningIsNotAFailureToConnect(t *testing.T) {
+	t.Parallel()
+	device := terminal(t, "no\n")
+	line := &command.Line{Printer: output.Printer{Stdin: device, Stdout: device, Stderr: io.Discard}}
+	declined := new(command.Caution).Heed(line, "bad", "it refuses all", true)
+	if err := new(command.Session).Explain(declined); err == nil || err.Error() != "nothing was changed" {
+		t.Errorf("the error is %v", err)
+	}
+}

@@ -146,7 +146,7 @@ func (s *Session) Explain(err error) error {
 	var untrusted *tls.CertificateVerificationError
 	var maybe *client.UnknownOutcomeError
 	switch {
-	case err == nil, errors.As(err, &said):
+	case err == nil, errors.As(err, &said), errors.Is(err, errDeclined):
 		return err
 	case errors.As(err, &maybe):
 		return s.explainUnknownOutcome(maybe)

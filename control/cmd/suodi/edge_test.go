@@ -26,7 +26,8 @@ import (
 // version of a filter, of which it passed 900 and denied 100.
 type madeUpEdge struct {
 	id      string
-	refuses uint32 // a version that fails to load
+	refuses uint32   // a version that fails to load
+	popular link.Key // the link that its recent visits went to; zero: it has few, and does not say
 
 	mu       sync.Mutex
 	cluster  string
@@ -43,6 +44,16 @@ func connectEdge(ts *testscript.TestScript, _ bool, args []string) {
 		_, err := fmt.Sscan(args[1], &e.refuses)
 		ts.Check(err)
 	}
+	e.connect(ts)
+}
+
+// visitLink is the script command visitors DOMAIN SLUG: it connects an edge whose many recent visits went to a link.
+func visitLink(ts *testscript.TestScript, _ bool, args []string) {
+	e := &madeUpEdge{id: "busy", popular: link.Key{Domain: link.Domain(args[0]), Slug: link.Slug(args[1])}}
+	e.connect(ts)
+}
+
+func (e *madeUpEdge) connect(ts *testscript.TestScript) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	server := ts.Value(serverKey{}).(*control.Server)
@@ -186,9 +197,13 @@ func (e *madeUpEdge) Explain(_ context.Context, asked *feedpb.ExplainVisit) (*fe
 }
 
 // Sample returns four visits from WeChat.
-func (*madeUpEdge) Sample(context.Context, *feedpb.SampleVisits) (visits []feed.SampledVisit, err error) {
+func (e *madeUpEdge) Sample(context.Context, *feedpb.SampleVisits) (visits []feed.SampledVisit, err error) {
 	wechat, _ := visit.Shipped().ByID("wechat")
-	for range 4 {
+	count, key := 4, []byte(nil)
+	if e.popular.Slug != "" {
+		count, key = 100, e.popular.Bytes()
+	}
+	for range count {
 		v := abi.Visit{
 			Facts: abi.FactPlatforms | abi.FactUserAgent | abi.FactCountry, Platform: wechat.Number, Country: [2]byte{'C', 'N'},
 			UserAgent: []byte("MicroMessenger/8.0"),
@@ -199,7 +214,7 @@ func (*madeUpEdge) Sample(context.Context, *feedpb.SampleVisits) (visits []feed.
 		if err != nil {
 			return nil, err
 		}
-		visits = append(visits, feed.SampledVisit{Visit: record[:n]})
+		visits = append(visits, feed.SampledVisit{Visit: record[:n], Link: key})
 	}
 	return visits, nil
 }

@@ -154,7 +154,9 @@ func TestClusterScript(t *testing.T) {
 			env.Values[apiKey{}] = api
 			return nil
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"links": makeLinks, "edge": connectEdge, "await": await, "status": status},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"links": makeLinks, "edge": connectEdge, "visitors": visitLink, "await": await, "status": status,
+		},
 	})
 }
 

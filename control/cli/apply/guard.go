@@ -1,0 +1,108 @@
+package apply
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"suodi/control/cli/output"
+	"suodi/control/client"
+)
+
+// The control plane questions neither a change of one link nor a block list. A declaration may have many of both, which
+// nobody looks at one by one.
+
+const (
+	// allLinks is the thing that stands for the changes of all links, and the name that confirms them.
+	allLinks = "links"
+	// maxAnnounced is how many changes of links the control plane judges together.
+	maxAnnounced = 5000
+)
+
+// decidingFields are those of a link that decide whose visits are let through.
+var decidingFields = []string{"state", "fallback_url", "allow", "guard", "tags", "campaign", "filters"}
+
+// announcements returns the requests that tell the guard about the changes of existing links. An older control plane
+// gets none.
+func (a *applying) announcements() (all []*change) {
+	if a.api == nil || !a.api.takes("announce-link-changes", "strict") {
+		return nil
+	}
+	var links []map[string]any
+	for _, c := range a.changes {
+		if announced := announcementOf(c); announced != nil {
+			links = append(links, announced)
+		}
+	}
+	for some := range slices.Chunk(links, maxAnnounced) {
+		all = append(all, &change{Action: alteration, Thing: allLinks, is: map[string]any{"links": some}})
+	}
+	return all
+}
+
+// announcementOf returns what a change does to the visits of an existing link, or nil if it does nothing to them.
+func announcementOf(c *change) map[string]any {
+	kind, name, _ := strings.Cut(c.Thing, " ")
+	if kind != "link" || c.Action == creation || c.Action == restoration {
+		return nil
+	}
+	announced := map[string]any{}
+	if c.Action == removal {
+		announced["deleted"] = true
+	} else {
+		name = cmp.Or(strings.TrimPrefix(c.declared.from, "link "), name)
+	}
+	for _, f := range c.Fields {
+		if slices.Contains(decidingFields, f.Field) {
+			announced[f.Field] = f.Wanted
+		}
+	}
+	if len(announced) == 0 {
+		return nil
+	}
+	key := keyOf(name)
+	announced["domain"], announced["slug"] = key.Domain, key.Slug
+	return announced
+}
+
+// announce has the guard judge changes of links. If it cannot, as for a token that is limited to a domain, they are
+// made nevertheless.
+func (a *applying) announce(ctx context.Context, c *change) error {
+	call := client.Call{Method: http.MethodPost, Path: "/v1/guard/links", Body: c.is, NoKey: true, Repeatable: true}
+	err := a.guardedChange(ctx, c, func() client.Call { return call })
+	problem, isProblem := errors.AsType[*client.Problem](err)
+	if !isProblem || problem.Type == client.NeedsConfirmation {
+		return err
+	}
+	isTriedAgain := a.trying && !a.dry
+	isMistake := a.trying && errors.Is(err, client.ErrInvalid) // The link that has it names it.
+	if !isTriedAgain && !isMistake {
+		a.Say("%s: warning: it is unknown whether these changes would refuse many visitors; %s",
+			allLinks, a.Explain(err))
+	}
+	return nil
+}
+
+// heedBlocked asks or warns if a block list would block links that visitors can follow now.
+func (a *applying) heedBlocked(ctx context.Context, c *change) error {
+	if !a.api.takes("put-blocklist", "dry_run") {
+		return nil
+	}
+	call := c.declared.request(c.wanted(), "")
+	call.Query.Set("dry_run", "true")
+	call.Endless = true // It reads all links.
+	var answer struct{ Effect client.BlockEffect }
+	if _, err := a.Session.Do(ctx, call, &answer); err != nil {
+		a.Say("%s: warning: it is unknown whether it blocks links; %s", c.declared.name, a.Explain(err))
+		return ctx.Err()
+	}
+	if answer.Effect.Blocked == 0 {
+		return nil
+	}
+	risk := fmt.Sprintf("it blocks %s that visitors can follow now", output.Count(answer.Effect.Blocked, "link"))
+	return a.caution.Heed(a.Line, c.declared.name, risk, !a.dry)
+}
