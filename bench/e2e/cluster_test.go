@@ -107,7 +107,7 @@ type source struct{ kind, text string }
 // call sends a request to the API and decodes a successful response into result, unless that is
 // nil. It retries with the same idempotency key, as clients should, while a node answers 503: on a
 // busy machine a leader may be deposed. It also retries while edges lack a change for which the
-// request waits.
+// request waits, and while a forecast, which has a few seconds, is not finished in time.
 func (c *cluster) call(method, path string, body, result any) reply {
 	c.t.Helper()
 	key := ""
@@ -120,7 +120,8 @@ func (c *cluster) call(method, path string, body, result any) reply {
 	}
 	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
 		r := c.try(method, path, key, body, result)
-		again := r.status == http.StatusServiceUnavailable || wait && r.status == http.StatusAccepted
+		lacksForecast := r.status == http.StatusConflict && strings.Contains(r.body, "it is unknown whether")
+		again := r.status == http.StatusServiceUnavailable || wait && r.status == http.StatusAccepted || lacksForecast
 		if r.err != nil || !again || time.Now().After(deadline) {
 			return r
 		}
