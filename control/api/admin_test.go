@@ -359,7 +359,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/imports": "get post", "/v1/imports/{id}": "get delete", "/v1/imports/{id}/events": "get", "/v1/imports/{id}/rows": "get", "/v1/exports": "get",
 		"/v1/cluster": "get", "/v1/cluster/nodes/{id}": "delete", "/v1/cluster/leader": "post", "/v1/cluster/voters": "put", "/v1/cluster/finalize": "post", "/v1/cluster/backup": "get",
 		"/v1/links/values": "get", "/v1/stats/visits": "get", "/v1/stats/clicks": "get", "/v1/stats/totals": "get", "/v1/stats/series": "get", "/v1/stats/top": "get", "/v1/filters/{name}/check": "post",
-		"/v1/filters/{name}/try": "post", "/v1/guard": "get put",
+		"/v1/filters/{name}/try": "post", "/v1/guard": "get put", "/v1/guard/links": "post",
 		"/v1/fleet/events": "get", "/v1/ownerships": "get", "/v1/ownerships/{owner}": "patch",
 		"/v1/campaigns/{name}/recipients": "get put",
 

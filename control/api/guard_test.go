@@ -32,7 +32,20 @@ func visited(t *testing.T) *node {
 // visitedBy is the same with another number of visits, which a function changes.
 func visitedBy(t *testing.T, people int, change func(i int, v *abi.Visit)) *node {
 	t.Helper()
+	return withVisits(t, visitsTo(t, link.Key{Domain: "go.example.com", Slug: "a"}, people, change))
+}
+
+// withVisits returns a node whose edge has seen some visits.
+func withVisits(t *testing.T, visits []feed.SampledVisit) *node {
+	t.Helper()
 	n := open(t)
+	e := n.connect("e")
+	e.set(func() { e.visits = visits })
+	return n
+}
+
+func visitsTo(t *testing.T, to link.Key, people int, change func(i int, v *abi.Visit)) []feed.SampledVisit {
+	t.Helper()
 	platforms := classify.Shipped()
 	browser, _ := platforms.ByID(classify.Browser)
 	found := platforms.Weigh(&classify.Evidence{UserAgent: []byte(safari)})
@@ -55,14 +68,9 @@ func visitedBy(t *testing.T, people int, change func(i int, v *abi.Visit)) *node
 		if err != nil {
 			t.Fatal(err)
 		}
-		visits = append(
-			visits,
-			feed.SampledVisit{Visit: record[:size], Link: link.Key{Domain: "go.example.com", Slug: "a"}.Bytes()},
-		)
+		visits = append(visits, feed.SampledVisit{Visit: record[:size], Link: to.Bytes()})
 	}
-	e := n.connect("e")
-	e.set(func() { e.visits = visits })
-	return n
+	return visits
 }
 
 func oneRule(fields string) string { return "name: x\nrules:\n  - {name: first, " + fields + "}\n" }

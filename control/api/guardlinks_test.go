@@ -2,8 +2,12 @@ package api_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"suodi/control/protocol/link"
+	"suodi/wasm/abi"
 )
 
 // withVisitedLink returns a node with the link that all visits went to, another one, a filter that refuses everybody
@@ -28,11 +32,12 @@ func TestGuardJudgesAnnouncedLinks(t *testing.T) {
 	n := withVisitedLink(t)
 	const refusesAll = "refuse 200 of 200 visits by people; the cause is "
 	for fields, says := range map[string]string{
-		`"filters":[{"name":"x"}]`: "of the filter x",
-		`"allow":["android"]`:      "of the filter platform",
-		`"tags":["closed"]`:        "of the filter y",
-		`"state":"paused"`:         refusesAll + "that links are deleted, paused",
-		`"deleted":true`:           refusesAll + "that links are deleted, paused",
+		`"filters":[{"name":"x"}]`:  "of the filter x",
+		`"allow":["android"]`:       "of the filter platform",
+		`"tags":["closed"]`:         "of the filter y",
+		`"state":"paused"`:          refusesAll + "that links are deleted or closed",
+		`"not_before":"2099-01-01"`: refusesAll + "that links are deleted or closed",
+		`"deleted":true`:            refusesAll + "that links are deleted or closed",
 
 		`"state":"archived","fallback_url":"https://example.org/over"`: "divert 200 of 200",
 	} {
@@ -49,13 +54,15 @@ func TestHarmlessAnnouncementsPass(t *testing.T) {
 	n := withVisitedLink(t)
 	n.do("PUT", "/v1/guard", `{"strict":true}`).want(200)
 	for _, fields := range []string{
-		`"tags":["spring"]`, `"allow":["ios"]`, `"allow":null`, `"guard":["wechat"]`,
+		`"tags":["spring"]`, `"allow":["ios"]`, `"allow":null`, `"guard":["wechat"]`, `"not_after":"2099-01-01"`,
 		`"allow":["androd"]`, // The change itself is refused.
 	} {
 		n.do("POST", "/v1/guard/links", announced("a", fields)).want(200).is(nil, "warnings")
 	}
 	// Visits that a link has turned away since they were recorded are not held against a later change.
-	for _, earlier := range []string{`{"allow":["android"]}`, `{"allow":null,"state":"paused"}`} {
+	for _, earlier := range []string{
+		`{"allow":["android"]}`, `{"allow":null,"state":"paused"}`, `{"state":"active","not_before":"2099-01-01"}`,
+	} {
 		n.do("PATCH", "/v1/links/go.example.com/a", earlier).want(200)
 		n.do("POST", "/v1/guard/links", announced("a", `"deleted":true`)).want(200)
 	}
@@ -76,4 +83,18 @@ func TestAnnouncementsWarnScripts(t *testing.T) {
 	if events := n.riskEvents(); len(events) != 1 || !strings.HasPrefix(events[0], "links: this change would refuse") {
 		t.Errorf("events: %q", events)
 	}
+}
+
+// A domain can lose all its visitors while they are less than a fifth of everybody's.
+func TestGuardJudgesAnnouncedLinksByDomain(t *testing.T) {
+	t.Parallel()
+	asTheyAre := func(int, *abi.Visit) {}
+	n := withVisits(t, slices.Concat(
+		visitsTo(t, link.Key{Domain: "go.example.com", Slug: "a"}, 500, asTheyAre),
+		visitsTo(t, link.Key{Domain: "quiet.example", Slug: "a"}, 100, asTheyAre),
+	))
+	n.do("PUT", "/v1/domains/quiet.example", `{}`).want(200)
+	n.do("POST", "/v1/links", `{"domain":"quiet.example","slug":"a","url":"https://example.org/"}`).want(201)
+	n.do("POST", "/v1/guard/links?strict=true", `{"links":[{"domain":"quiet.example","slug":"a","deleted":true}]}`).
+		problem(409, "refuse 100 of 100", "the domain quiet.example")
 }

@@ -84,6 +84,8 @@ type AnnouncedLink struct {
 	FallbackURL Patch[string]         `json:"fallback_url,omitzero"`
 	Filters     Patch[[]link.Binding] `json:"filters,omitzero"`
 	Guard       Patch[[]string]       `json:"guard,omitzero"`
+	NotAfter    Patch[time.Time]      `json:"not_after,omitzero"`
+	NotBefore   Patch[time.Time]      `json:"not_before,omitzero"`
 	Slug        string                `json:"slug"`
 	State       Patch[string]         `json:"state,omitzero"`
 	Tags        Patch[[]string]       `json:"tags,omitzero"`

@@ -146,6 +146,7 @@ var fields = func() map[string]label {
 		"goal":               {"Goal", "目标"},
 		"link":               {"Link", "短链"},
 		"campaigns":          {"Campaigns", "活动"},
+		"deleted":            {"Deleted", "删除"},
 		"share":              {"Commission", "佣金比例"},
 		"window":             {"Attribution window", "点开后几天内下单有效"},
 		"hold":               {"Holding period", "几天后可结算"},

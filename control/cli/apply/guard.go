@@ -24,7 +24,9 @@ const (
 )
 
 // decidingFields are those of a link that decide whose visits are let through.
-var decidingFields = []string{"state", "fallback_url", "allow", "guard", "tags", "campaign", "filters"}
+var decidingFields = []string{
+	"state", "not_before", "not_after", "fallback_url", "allow", "guard", "tags", "campaign", "filters",
+}
 
 // announcements returns the requests that tell the guard about the changes of existing links. An older control plane
 // gets none.
@@ -32,10 +34,14 @@ func (a *applying) announcements() (all []*change) {
 	if a.api == nil || !a.api.takes("announce-link-changes", "strict") {
 		return nil
 	}
+	var missing map[string]bool
+	if a.trying {
+		missing = a.creations()
+	}
 	var links []map[string]any
 	for _, c := range a.changes {
 		if announced := announcementOf(c); announced != nil {
-			links = append(links, announced)
+			links = append(links, without(announced, missing))
 		}
 	}
 	for some := range slices.Chunk(links, maxAnnounced) {
@@ -69,8 +75,8 @@ func announcementOf(c *change) map[string]any {
 	return announced
 }
 
-// announce has the guard judge changes of links. If it cannot, as for a token that is limited to a domain, they are
-// made nevertheless.
+// announce has the guard judge changes of links. If it cannot, as for a token that is limited to a domain, that stops
+// only a strict run.
 func (a *applying) announce(ctx context.Context, c *change) error {
 	call := client.Call{Method: http.MethodPost, Path: "/v1/guard/links", Body: c.is, NoKey: true, Repeatable: true}
 	err := a.guardedChange(ctx, c, func() client.Call { return call })
@@ -78,18 +84,19 @@ func (a *applying) announce(ctx context.Context, c *change) error {
 	if !isProblem || problem.Type == client.NeedsConfirmation {
 		return err
 	}
-	isTriedAgain := a.trying && !a.dry
+	isWarnedLater := a.trying && !a.dry && !a.caution.Strict
 	isMistake := a.trying && errors.Is(err, client.ErrInvalid) // The link that has it names it.
-	if !isTriedAgain && !isMistake {
-		a.Say("%s: warning: it is unknown whether these changes would refuse many visitors; %s",
-			allLinks, a.Explain(err))
+	if isWarnedLater || isMistake {
+		return nil
 	}
-	return nil
+	risk := fmt.Sprintf("it is unknown whether these changes would refuse many visitors; %s", a.Explain(err))
+	return a.caution.Heed(a.Line, allLinks, risk, false)
 }
 
-// heedBlocked asks or warns if a block list would block links that visitors can follow now.
+// heedBlocked asks or warns if a block list would block existing links by new entries.
 func (a *applying) heedBlocked(ctx context.Context, c *change) error {
-	if !a.api.takes("put-blocklist", "dry_run") {
+	changesEntries := slices.ContainsFunc(c.Fields, func(f difference) bool { return f.Field == "entries" })
+	if c.Action != creation && !changesEntries || !a.api.takes("put-blocklist", "dry_run") {
 		return nil
 	}
 	call := c.declared.request(c.wanted(), "")
@@ -97,12 +104,12 @@ func (a *applying) heedBlocked(ctx context.Context, c *change) error {
 	call.Endless = true // It reads all links.
 	var answer struct{ Effect client.BlockEffect }
 	if _, err := a.Session.Do(ctx, call, &answer); err != nil {
-		a.Say("%s: warning: it is unknown whether it blocks links; %s", c.declared.name, a.Explain(err))
-		return ctx.Err()
+		risk := fmt.Sprintf("it is unknown whether it blocks links; %s", a.Explain(err))
+		return cmp.Or(ctx.Err(), a.caution.Heed(a.Line, c.declared.name, risk, false))
 	}
 	if answer.Effect.Blocked == 0 {
 		return nil
 	}
-	risk := fmt.Sprintf("it blocks %s that visitors can follow now", output.Count(answer.Effect.Blocked, "link"))
+	risk := "it blocks " + output.Count(answer.Effect.Blocked, "existing link")
 	return a.caution.Heed(a.Line, c.declared.name, risk, !a.dry)
 }

@@ -133,12 +133,15 @@ var references = map[string]string{
 
 // alone returns a thing's fields without references to things that the same files create: until those exist,
 // the control plane would refuse them.
-func (a *applying) alone(fields map[string]any) map[string]any {
+func (a *applying) alone(fields map[string]any) map[string]any { return without(fields, a.creations()) }
+
+// creations reports for each thing that changes whether it is created.
+func (a *applying) creations() map[string]bool {
 	created := map[string]bool{}
 	for _, c := range a.changes {
 		created[c.Thing] = c.Action == creation
 	}
-	return without(fields, created)
+	return created
 }
 
 func without(fields map[string]any, created map[string]bool) map[string]any {

@@ -17,8 +17,7 @@ func previewPut(ctx context.Context, c *command.Line, put client.PutBlocklistReq
 		return nil
 	}
 	if !c.IsAtTerminal() {
-		c.Say("%s: warning: it blocks %s that visitors can follow now",
-			output.Printable(put.Name), output.Count(effect.Blocked, "link"))
+		c.Say("%s: warning: it blocks %s", output.Printable(put.Name), output.Count(effect.Blocked, "existing link"))
 		return nil
 	}
 	if err := printEffect(c, effect); err != nil {

@@ -23,6 +23,8 @@ type AnnouncedLink struct {
 	Deleted bool   `json:"deleted,omitempty" doc:"It is about to be deleted."`
 
 	State       catalog.Optional[string]         `json:"state,omitempty"`
+	NotBefore   catalog.Optional[catalog.Moment] `json:"not_before,omitempty"`
+	NotAfter    catalog.Optional[catalog.Moment] `json:"not_after,omitempty"`
 	FallbackURL catalog.Optional[string]         `json:"fallback_url,omitempty"`
 	Allow       catalog.Optional[[]string]       `json:"allow,omitempty"`
 	Guard       catalog.Optional[[]string]       `json:"guard,omitempty"`
@@ -78,8 +80,8 @@ func (a AnnouncedLink) applyTo(ctx context.Context, checker *catalog.Checker, st
 	}
 	changed := state.ToLink(state.FromLink(stored), stored.Revision)
 	patch := &catalog.LinkPatch{
-		State: a.State, FallbackURL: a.FallbackURL, Allow: a.Allow, Guard: a.Guard,
-		Tags: a.Tags, Campaign: a.Campaign, Filters: a.Filters,
+		State: a.State, NotBefore: a.NotBefore, NotAfter: a.NotAfter, FallbackURL: a.FallbackURL,
+		Allow: a.Allow, Guard: a.Guard, Tags: a.Tags, Campaign: a.Campaign, Filters: a.Filters,
 	}
 	if err := checker.Patch(ctx, changed, patch); err != nil {
 		return stored

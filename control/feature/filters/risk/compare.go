@@ -196,7 +196,7 @@ func (c *comparison) tollAt(ctx context.Context, edges pair, moment time.Time) (
 
 // start returns edges, to be closed, with the limits reached that let no more than some traffic through.
 func (c *comparison) start(ctx context.Context, traffic float64) (pair, error) {
-	under := conditions{traffic: traffic, isFromOneAddress: c.crowded != nil, headers: c.headers}
+	under := conditions{traffic: traffic, isFromOneAddress: c.crowded != nil, headers: c.headers, now: c.now}
 	before, err := c.before.start(ctx, under)
 	if err != nil {
 		return pair{}, err

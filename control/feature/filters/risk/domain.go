@@ -47,7 +47,7 @@ func (c Change) concerns(bound []*feedpb.FilterBinding) bool {
 func (c *comparison) onDomains(ctx context.Context) ([]Finding, error) {
 	readsHost := (c.before.needs|c.after.needs)&abi.FactHost != 0
 	for _, home := range c.domains {
-		if !readsHost && !c.change.concerns(c.after.bound[home]) {
+		if !readsHost && len(c.after.links) == 0 && !c.change.concerns(c.after.bound[home]) {
 			continue
 		}
 		visitors := c.earlier.of(home.Domain)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/filters/staging"
@@ -18,6 +19,7 @@ type edge struct {
 	*setup
 	host    *wasm.Host
 	request rollout.UsualRequest
+	now     time.Time
 }
 
 // conditions are what edges work under.
@@ -28,6 +30,8 @@ type conditions struct {
 	isFromOneAddress bool
 	// headers are added to those of browsers.
 	headers map[string]string
+	// now decides which links are open, also for visits that are moved to other times.
+	now time.Time
 }
 
 // fate is what the filters do to a visit.
@@ -58,7 +62,7 @@ func (s *setup) start(ctx context.Context, under conditions) (*edge, error) {
 		return nil, errors.Join(fmt.Errorf("load the filters: %w", err), host.Close())
 	}
 	given := abi.Given{Headers: under.headers, Find: s.lists.Listed}
-	return &edge{setup: s, host: host, request: rollout.UsualRequest{Given: given}}, nil
+	return &edge{setup: s, host: host, request: rollout.UsualRequest{Given: given}, now: under.now}, nil
 }
 
 // decide returns the fate of a visit, if it came from some address.
@@ -68,7 +72,7 @@ func (e *edge) decide(sample *rollout.Sample, from address) (result fate) {
 	slot.Visit = sample.Visit
 	slot.Visit.IP = from
 	if visited, isChanged := e.links[sample.Link]; isChanged {
-		if closed, isClosed := closedFate(visited); isClosed {
+		if closed, isClosed := closedFate(visited, e.now); isClosed {
 			return closed
 		}
 		staging.SetLinkFields(&slot.Visit, visited, e.platforms)

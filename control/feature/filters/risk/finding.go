@@ -28,7 +28,7 @@ const (
 // cause is the filter, and its rule if that is known, by which visits are harmed.
 type cause struct {
 	filter, rule string
-	// isClosedLink says that no filter is asked, since the link is deleted or not active.
+	// isClosedLink says that no filter is asked, since the link is deleted, not active or not open.
 	isClosedLink bool
 }
 
@@ -120,7 +120,7 @@ func (t *toll) finding(occasion string) Finding {
 	}
 	switch why := t.mainCause(); {
 	case why.isClosedLink:
-		text += "; the cause is that links are deleted, paused, archived or banned"
+		text += "; the cause is that links are deleted or closed"
 	case why.rule != "":
 		text += fmt.Sprintf("; the cause is the rule %s of the filter %s", strconv.Quote(why.rule), why.filter)
 	case why.filter != "":

@@ -2,6 +2,7 @@ package risk
 
 import (
 	"slices"
+	"time"
 
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/protocol/link"
@@ -34,13 +35,15 @@ func (c Change) readVersions(r raftstore.Reader, visited []link.Key) (before, af
 	return before, after, err
 }
 
-// closedFate returns what happens to visits to a link that is deleted or not active.
-func closedFate(l *link.Link) (result fate, isClosed bool) {
-	switch {
-	case l != nil && l.State == link.StateActive:
-		return fate{}, false
-	case l != nil && l.State == link.StateArchived && l.FallbackURL != "":
-		return fate{action: abi.Route, url: l.FallbackURL, by: cause{isClosedLink: true}}, true
+// closedFate returns what happens to visits to a link that is deleted, not active, or not open at some time.
+func closedFate(l *link.Link, now time.Time) (result fate, isClosed bool) {
+	refusal := fate{action: abi.Deny, by: cause{isClosedLink: true}}
+	if l == nil || l.State == link.StatePaused || l.State == link.StateBanned {
+		return refusal, true
 	}
-	return fate{action: abi.Deny, by: cause{isClosedLink: true}}, true
+	hasEnded := l.State == link.StateArchived || l.NotAfter != nil && !now.Before(*l.NotAfter)
+	if hasEnded && l.FallbackURL != "" {
+		return fate{action: abi.Route, url: l.FallbackURL, by: refusal.by}, true
+	}
+	return refusal, hasEnded || l.NotBefore != nil && now.Before(*l.NotBefore)
 }
