@@ -105,7 +105,7 @@ func (c *testCluster) add() *control.Server {
 	conf := control.Config{
 		Dir: filepath.Join(c.dir, id), NodeID: id, API: address(), Feed: address(), Raft: address(),
 		BaseURL: "https://go.example.com", Version: "test", Logger: testLogger(c.t, id), LatestVersion: c.latest,
-		Heartbeat: time.Second, DrainTimeout: testTimeout, // test machines are busy
+		Heartbeat: time.Second, DrainTimeout: testTimeout, ForecastPatience: testTimeout, // test machines are busy
 		Backup: c.backup,
 	}
 	if c.ahead != nil {

@@ -138,6 +138,8 @@ type Config struct {
 	DiskSpace cluster.DiskSpace
 	// Step is raftstore.Config's, for tests; default none.
 	Step func(name string) error
+	// ForecastPatience is api.Config's, for tests on busy machines; default a few seconds.
+	ForecastPatience time.Duration
 	// LatestVersion is the newest cluster version that the node claims to support; default
 	// state.LatestVersion. Tests lower it to simulate an older program.
 	LatestVersion uint32

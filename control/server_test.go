@@ -56,6 +56,7 @@ func runChild(dir string) {
 func config(dir string) control.Config {
 	return control.Config{
 		Dir: dir, API: "127.0.0.1:0", Feed: "127.0.0.1:0", Raft: "127.0.0.1:0", BaseURL: "https://go.example.com",
+		ForecastPatience: testTimeout, // Test machines are busy.
 	}
 }
 

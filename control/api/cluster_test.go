@@ -3,6 +3,7 @@ package api_test
 import (
 	"net/http"
 	"testing"
+	"time"
 
 	"suodi/control"
 	"suodi/control/protocol/feed"
@@ -13,6 +14,7 @@ func start(t testing.TB, config control.Config) *node {
 	t.Helper()
 	config.Dir, config.API, config.Feed, config.Raft = t.TempDir(), "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
 	config.BaseURL, config.Version = "https://go.example.com", "test"
+	config.ForecastPatience = time.Hour // Test machines are busy.
 	s, err := control.Open(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)

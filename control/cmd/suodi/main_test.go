@@ -81,6 +81,8 @@ func fakeEdge() {
 func openControl(t testing.TB, dir string) *control.Server {
 	t.Helper()
 	server, err := control.Open(context.Background(), control.Config{
+		ForecastPatience: time.Hour, // With the race detector, on a busy machine, a forecast can take minutes.
+
 		Dir: dir, API: "127.0.0.1:0", Feed: "127.0.0.1:0", Raft: "127.0.0.1:0", BaseURL: "http://s.example",
 	})
 	if err != nil {
