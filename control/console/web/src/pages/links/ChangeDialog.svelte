@@ -10,7 +10,7 @@
 	import Tags from '../../parts/Tags.svelte';
 	import { common } from '../../text/common';
 	import Changes from './Changes.svelte';
-	import { body, carryOut, preview, undo, type Job, type Target, type Verb } from './change';
+	import { body, carryOut, hasPassed, preview, undo, type Job, type Target, type Verb } from './change';
 	import { linksWords as w } from '../../subjects/link/listWords';
 
 	/** Changes many links at once, after a preview. */
@@ -114,7 +114,12 @@
 					}
 				/>
 			{:else if verb === 'end'}
-				<Field label={w().endsOn} type="datetime-local" bind:value={inputs.end} />
+				<Field
+					label={w().endsOn}
+					type="datetime-local"
+					help={hasPassed(inputs.end) ? w().endsAtOnce : undefined}
+					bind:value={inputs.end}
+				/>
 			{:else}
 				<Field label={w().to} inputmode="url" placeholder="https://" bind:value={inputs.to} />
 				<Field

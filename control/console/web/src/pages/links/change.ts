@@ -56,6 +56,12 @@ export function body(target: Target, verb: Verb, inputs: Inputs): Edit {
 	}
 }
 
+/** Whether the time in a field is in the past, which a date without its year does not show. */
+export function hasPassed(local: string): boolean {
+	const time = fromField(local);
+	return time !== undefined && Date.parse(time) <= Date.now();
+}
+
 async function send(edit: Edit, dry: boolean): Promise<Job> {
 	const { data, error } = await settle(
 		api.POST('/v1/edits', {

@@ -67,9 +67,9 @@
 								rx="0.8"
 							/>{/if}
 					</svg>
-					<span class="soft">{figure(row.was)}</span><strong>{figure(row.is)}</strong><span class="soft">
-						{change(row.is - row.was)}
-					</span>
+					<span class="soft">{before.visits ? figure(row.was) : '–'}</span>
+					<strong>{after.visits ? figure(row.is) : '–'}</strong>
+					<span class="soft">{before.visits && after.visits ? change(row.is - row.was) : '–'}</span>
 				</li>
 			{/each}
 		</ul>

@@ -133,6 +133,7 @@ export const linksWords = words({
 		addTags: 'Add',
 		removeTags: 'Remove',
 		endsOn: 'Ends on',
+		endsAtOnce: 'This time has passed: the links stop working at once.',
 		preview: 'Show the changes',
 		changes: (n: number) => (n === 1 ? '1 link will change' : `${number(n)} links will change`),
 		unreached: (nobody: number, some: number) =>
@@ -294,6 +295,7 @@ export const linksWords = words({
 		addTags: '加上',
 		removeTags: '去掉',
 		endsOn: '有效期',
+		endsAtOnce: '这个时间已经过去：这些短链会立刻失效。',
 		preview: '预览改动',
 		changes: (n: number) => `会改 ${number(n)} 条`,
 		unreached: (nobody: number, some: number) =>
