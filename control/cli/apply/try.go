@@ -83,7 +83,11 @@ func (a *applying) tryOne(ctx context.Context, c *change) error {
 	kind, _, _ := strings.Cut(c.Thing, " ")
 	switch {
 	case c.Action == removal:
-		return a.remove(ctx, c)
+		err := a.remove(ctx, c)
+		if kind == listKind.name && errors.Is(err, client.ErrConflict) && a.changesFilters() {
+			return nil // The rules that use it may be among those that are changed or removed first.
+		}
+		return err
 	case kind == allLinks:
 		return a.announce(ctx, c)
 	case kind == blocklistKind.name:
@@ -107,6 +111,14 @@ func (a *applying) tryOne(ctx context.Context, c *change) error {
 		return err
 	}
 	return a.save(ctx, c)
+}
+
+// changesFilters reports whether any filter is created, changed or removed.
+func (a *applying) changesFilters() bool {
+	return slices.ContainsFunc(
+		a.changes,
+		func(c *change) bool { return strings.HasPrefix(c.Thing, filterKind.name+" ") },
+	)
 }
 
 // mistakes returns one error for all; nil for none.
