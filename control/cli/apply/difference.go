@@ -33,7 +33,8 @@ func (d difference) String() string {
 	wanted, _ := d.Wanted.(string)
 	if strings.Contains(wanted, "\n") {
 		text := d.Field + ":"
-		for line := range strings.Lines(string(diff.Diff("is", []byte(is), "wanted", []byte(wanted)))) {
+		lines := string(diff.Diff("is", []byte(is), "wanted", []byte(wanted)))
+		for line := range strings.Lines(strings.TrimPrefix(lines, "diff is wanted\n")) {
 			text += "\n      " + output.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    "))
 		}
 		return text
