@@ -11,6 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"suodi/control/lib/await"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -373,5 +374,19 @@ func TestClusterSample(t *testing.T) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%d visits were kept", len(visits))
 		}
+	}
+}
+
+// A recent visit names its host only if that is not registered.
+func TestClusterSampleNamesUnregisteredHost(t *testing.T) {
+	server := openSite(t, func(c *edge.Config) { c.Dir = filepath.Join(t.TempDir(), "edge") })
+	putChain(t, server, &feedpb.Chain{})
+	for target, want := range map[string]string{"/plain": "", "http://Other.Example:8080/plain": "other.example"} {
+		await.Until(t, "a visit to "+target+" is kept with the host "+want, func() bool {
+			askOnce(t, server, target)
+			visits, err := server.Replica().(feed.Answerer).Sample(t.Context(), &feedpb.SampleVisits{Count: 1})
+			check(t, err)
+			return len(visits) == 1 && string(visits[0].Host) == want
+		})
 	}
 }

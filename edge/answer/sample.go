@@ -26,6 +26,7 @@ const sampledFacts = abi.KnownFacts &^ (abi.FactFullVersions | abi.FactMinute)
 type Sample struct {
 	Visit []byte // the sampledFacts, encoded by package abi; the address is truncated to its network
 	Link  []byte // the key of the link, which may differ from the requested path
+	Host  []byte // the requested host, if it is not registered and so has led to the default domain
 }
 
 // samples keeps recent visits: all of them after a quiet time, and a hundred a second of a steady stream.
@@ -70,7 +71,17 @@ func (s *samples) take(v *visit) {
 	sample := &s.ring[s.taken%maxSamples]
 	sample.Visit = append(sample.Visit[:0], s.room[:size]...)
 	sample.Link = append(sample.Link[:0], v.key...)
+	sample.Host = append(sample.Host[:0], v.unregisteredHost()...)
 	s.taken++
+}
+
+// unregisteredHost returns Sample.Host.
+func (v *visit) unregisteredHost() []byte {
+	host, _ := normalizeHost(v.buffers.host[:], v.request.Host)
+	if _, isRegistered := v.routing.domains[string(host)]; isRegistered {
+		return nil
+	}
+	return host
 }
 
 // Samples returns at most count of the newest visits, the newest first. Subjects are the keys of the links that are
@@ -92,7 +103,9 @@ func (a *Answerer) Samples(count int, subjects [][]byte) (newest []Sample) {
 		if len(newest) == count {
 			break
 		}
-		newest = append(newest, Sample{Visit: bytes.Clone(sample.Visit), Link: bytes.Clone(sample.Link)})
+		newest = append(newest, Sample{
+			Visit: bytes.Clone(sample.Visit), Link: bytes.Clone(sample.Link), Host: bytes.Clone(sample.Host),
+		})
 	}
 	return newest
 }

@@ -86,6 +86,7 @@ type Answerer interface {
 type SampledVisit struct {
 	Visit []byte // encoded by package abi
 	Link  []byte // the key of the visited link, which may differ from the requested path
+	Host  []byte // the requested host, if it is not registered and so has led to the default domain
 }
 
 // Opener is a Replica that decrypts the private keys in its data.

@@ -154,10 +154,11 @@ func (a *sideChannel) evaluate(ctx context.Context, ask *feedpb.Ask, answer *fee
 		}
 		size := 0
 		for _, v := range visits[:min(len(visits), int(ask.Sample.GetCount()))] {
-			if size += len(v.Visit) + len(v.Link) + 8; size > maxSample {
+			if size += len(v.Visit) + len(v.Link) + len(v.Host) + 12; size > maxSample {
 				break
 			}
 			answer.Visits, answer.Links = append(answer.Visits, v.Visit), append(answer.Links, v.Link)
+			answer.Hosts = append(answer.Hosts, v.Host)
 		}
 		return nil
 	case *feedpb.Ask_Clicks:

@@ -56,7 +56,7 @@ func sample(t testing.TB) []abi.Visit {
 		records = append(records, buf[:n])
 	}
 	var decoded []abi.Visit
-	for _, sample := range rollout.DecodeSamples(append(records, []byte("no visit")), nil) {
+	for _, sample := range rollout.DecodeSamples(append(records, []byte("no visit")), nil, nil) {
 		decoded = append(decoded, sample.Visit)
 	}
 	return decoded

@@ -11,11 +11,14 @@ type Sample struct {
 	Visit abi.Visit
 	// Link is the key of the visited link. It is zero if the edge does not say.
 	Link link.Key
+	// UnregisteredHost is the host that has led to the default domain. It is empty for the name of a domain, and if the
+	// edge does not say.
+	UnregisteredHost link.Domain
 }
 
-// DecodeSamples decodes visits that package abi encoded, and the keys of their links. Those of another version are
-// skipped.
-func DecodeSamples(records, keys [][]byte) []Sample {
+// DecodeSamples decodes visits that package abi encoded, the keys of their links and their unregistered hosts. Those of
+// another version are skipped.
+func DecodeSamples(records, keys, hosts [][]byte) []Sample {
 	samples := make([]Sample, 0, len(records))
 	for i, record := range records {
 		var sample Sample
@@ -24,6 +27,9 @@ func DecodeSamples(records, keys [][]byte) []Sample {
 		}
 		if i < len(keys) {
 			sample.Link, _ = link.ParseKey(keys[i]) // Without its link, a visit still meets the chain.
+		}
+		if i < len(hosts) {
+			sample.UnregisteredHost = link.Domain(hosts[i])
 		}
 		samples = append(samples, sample)
 	}

@@ -63,7 +63,7 @@ func (s *Stage) sampleOf(ctx context.Context, edge string, count int) ([]rollout
 	if err != nil {
 		return nil, err
 	}
-	return rollout.DecodeSamples(answer.GetVisits(), answer.GetLinks()), nil
+	return rollout.DecodeSamples(answer.GetVisits(), answer.GetLinks(), answer.GetHosts()), nil
 }
 
 // recentWith returns recent visits with those of some facts that edges leave to be worked out.

@@ -3096,6 +3096,7 @@ type Answer struct {
 	Visits        [][]byte               `protobuf:"bytes,4,rep,name=visits,proto3" json:"visits,omitempty"`           // encoded by package abi, newest first
 	Clicks        []*ClickWindow         `protobuf:"bytes,5,rep,name=clicks,proto3" json:"clicks,omitempty"`           // of all edges that answered
 	Links         [][]byte               `protobuf:"bytes,6,rep,name=links,proto3" json:"links,omitempty"`             // key of the visited link, for each of visits
+	Hosts         [][]byte               `protobuf:"bytes,7,rep,name=hosts,proto3" json:"hosts,omitempty"`             // for each of visits, the requested host if it is not registered; older edges send none
 	Tried         []*TriedAddress        `protobuf:"bytes,1350,rep,name=tried,proto3" json:"tried,omitempty"`          // for the first targets, as many as there was time for
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3169,6 +3170,13 @@ func (x *Answer) GetClicks() []*ClickWindow {
 func (x *Answer) GetLinks() [][]byte {
 	if x != nil {
 		return x.Links
+	}
+	return nil
+}
+
+func (x *Answer) GetHosts() [][]byte {
+	if x != nil {
+		return x.Hosts
 	}
 	return nil
 }
@@ -5797,14 +5805,15 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05error\x18\x03 \x01(\tR\x05error\"4\n" +
 	"\fSampleVisits\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x0e\n" +
-	"\x02of\x18\x02 \x03(\fR\x02of\"\xe6\x01\n" +
+	"\x02of\x18\x02 \x03(\fR\x02of\"\xfc\x01\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12 \n" +
 	"\vexplanation\x18\x03 \x01(\fR\vexplanation\x12\x16\n" +
 	"\x06visits\x18\x04 \x03(\fR\x06visits\x122\n" +
 	"\x06clicks\x18\x05 \x03(\v2\x1a.suodi.feed.v1.ClickWindowR\x06clicks\x12\x14\n" +
-	"\x05links\x18\x06 \x03(\fR\x05links\x122\n" +
+	"\x05links\x18\x06 \x03(\fR\x05links\x12\x14\n" +
+	"\x05hosts\x18\a \x03(\fR\x05hosts\x122\n" +
 	"\x05tried\x18\xc6\n" +
 	" \x03(\v2\x1b.suodi.feed.v1.TriedAddressR\x05tried\"[\n" +
 	"\vClickWindow\x12\x14\n" +
