@@ -207,11 +207,6 @@ func riskyChanges() map[string]riskyChange {
 			"chain",
 			"refuse 200 of 200",
 		},
-		"the default domain": {
-			nil, "PUT", "/v1/domains/new.example", `{"default":true}`,
-			"new.example",
-			"up to 200 of 200 visits by people; that happens if they come by a host that is not registered",
-		},
 		"a domain's filters": {
 			named,
 			"PATCH",

@@ -35,9 +35,9 @@ func TestGuardJudgesAnnouncedLinks(t *testing.T) {
 		`"filters":[{"name":"x"}]`:  "of the filter x",
 		`"allow":["android"]`:       "of the filter platform",
 		`"tags":["closed"]`:         "of the filter y",
-		`"state":"paused"`:          refusesAll + "that links are deleted or closed",
-		`"not_before":"2099-01-01"`: refusesAll + "that links are deleted or closed",
-		`"deleted":true`:            refusesAll + "that links are deleted or closed",
+		`"state":"paused"`:          refusesAll + "that links are paused",
+		`"not_before":"2099-01-01"`: refusesAll + "that links open only later",
+		`"deleted":true`:            refusesAll + "that links are deleted",
 
 		`"state":"archived","fallback_url":"https://example.org/over"`: "divert 200 of 200",
 	} {
@@ -97,4 +97,30 @@ func TestGuardJudgesAnnouncedLinksByDomain(t *testing.T) {
 	n.do("POST", "/v1/links", `{"domain":"quiet.example","slug":"a","url":"https://example.org/"}`).want(201)
 	n.do("POST", "/v1/guard/links?strict=true", `{"links":[{"domain":"quiet.example","slug":"a","deleted":true}]}`).
 		problem(409, "refuse 100 of 100", "the domain quiet.example")
+}
+
+// askingFor returns a node whose visits to the link go.example.com/a have asked for a slug.
+func askingFor(t *testing.T, slug string) *node {
+	t.Helper()
+	return visitedBy(t, 200, func(_ int, v *abi.Visit) { v.Slug = []byte(slug) })
+}
+
+func TestGuardKnowsHowVisitsFindTheirLinks(t *testing.T) {
+	t.Parallel()
+	const promo = `{"slug":"a","url":"https://example.org/","aliases":["poster"],"forward":{"path":true}}`
+	const noAliases, noPaths = `"aliases":[]`, `"forward":{"path":false}`
+	for slug, harmful := range map[string][]string{
+		"a": nil, "poster": {noAliases}, "a/tea": {noPaths}, "poster/tea": {noAliases, noPaths},
+	} {
+		n := askingFor(t, slug)
+		n.do("POST", "/v1/links", promo).want(201)
+		for _, fields := range []string{noAliases, noPaths} {
+			answer := n.do("POST", "/v1/guard/links?strict=true", announced("a", fields))
+			if slices.Contains(harmful, fields) {
+				answer.problem(409, "refuse 200 of 200", "lose an alias or stop forwarding paths")
+			} else {
+				answer.want(200)
+			}
+		}
+	}
 }

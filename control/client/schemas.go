@@ -76,19 +76,37 @@ type AnnounceLinksResult struct {
 }
 
 type AnnouncedLink struct {
+	Aliases  Patch[[]string] `json:"aliases,omitzero"`
 	Allow    Patch[[]string] `json:"allow,omitzero"`
 	Campaign Patch[string]   `json:"campaign,omitzero"`
 	// It is about to be deleted.
-	Deleted     Patch[bool]           `json:"deleted,omitzero"`
-	Domain      string                `json:"domain"`
-	FallbackURL Patch[string]         `json:"fallback_url,omitzero"`
-	Filters     Patch[[]link.Binding] `json:"filters,omitzero"`
-	Guard       Patch[[]string]       `json:"guard,omitzero"`
-	NotAfter    Patch[time.Time]      `json:"not_after,omitzero"`
-	NotBefore   Patch[time.Time]      `json:"not_before,omitzero"`
-	Slug        string                `json:"slug"`
-	State       Patch[string]         `json:"state,omitzero"`
-	Tags        Patch[[]string]       `json:"tags,omitzero"`
+	Deleted     Patch[bool]                 `json:"deleted,omitzero"`
+	Domain      string                      `json:"domain"`
+	FallbackURL Patch[string]               `json:"fallback_url,omitzero"`
+	Filters     Patch[[]link.Binding]       `json:"filters,omitzero"`
+	Forward     Patch[AnnouncedLinkForward] `json:"forward,omitzero"`
+	Guard       Patch[[]string]             `json:"guard,omitzero"`
+	NotAfter    Patch[time.Time]            `json:"not_after,omitzero"`
+	NotBefore   Patch[time.Time]            `json:"not_before,omitzero"`
+	Slug        string                      `json:"slug"`
+	State       Patch[string]               `json:"state,omitzero"`
+	Tags        Patch[[]string]             `json:"tags,omitzero"`
+}
+
+type AnnouncedLinkForward struct {
+	// What replaces %s when nothing follows the slug, at most 200 characters; default: it
+	// is removed.
+	Default Patch[string] `json:"default,omitzero"`
+	// For a link that matches paths below its slug: all these paths lead to the destination
+	// itself, with nothing appended.
+	Fixed Patch[bool] `json:"fixed,omitzero"`
+	// The link also matches paths below its slug, and what follows the slug is appended to
+	// the destination's path, or replaces %s in it.
+	Path Patch[bool] `json:"path,omitzero"`
+	// What happens to the visitor's query: off (default: it is dropped), append (after the
+	// link's own), visitor_wins or link_wins (merged; if both have a parameter, the
+	// visitor's or the link's value is kept).
+	Query Patch[string] `json:"query,omitzero"`
 }
 
 type AnnouncedLinks struct {

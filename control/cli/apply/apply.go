@@ -122,7 +122,8 @@ changed. --dry-run reports them too.
 A change that would refuse or divert more than a fifth of people is treated as by suodi filter push: see its help. Each
 change is judged when it is made, and by --dry-run as if it were the only one: a new filter that harms only with a new
 list is noticed when the list has been stored. The changes and removals of existing links are judged together, under the
-name links, if there are at least 20 recent visits. A block list is questioned if it blocks any existing link.
+name links, if there are at least 20 recent visits; their destinations, routes, quotas, passwords and future ends are
+not. A block list is questioned if it blocks any existing link.
 
 Exit codes: 0 everything is as declared, 1 apply failed or the files have mistakes, 2 --dry-run found differences, or
 something is left to prune.`,

@@ -25,7 +25,8 @@ const (
 
 // decidingFields are those of a link that decide whose visits are let through.
 var decidingFields = []string{
-	"state", "not_before", "not_after", "fallback_url", "allow", "guard", "tags", "campaign", "filters",
+	"state", "not_before", "not_after", "fallback_url", "aliases", "forward",
+	"allow", "guard", "tags", "campaign", "filters",
 }
 
 // announcements returns the requests that tell the guard about the changes of existing links. An older control plane

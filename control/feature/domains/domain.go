@@ -207,9 +207,14 @@ func (s *Service) assess(
 	if changesZone || !slices.EqualFunc(wanted.GetFilters(), old.GetFilters(), isSameBinding) {
 		change.Make = risk.By(op)
 	}
-	var known []risk.Finding
-	if wanted.GetDefault() && view.Default != name {
-		known = s.guard.Assessor.AssessLeavingDefault(ctx, view.Default)
+	known, err := s.guard.Assessor.AssessRerouting(ctx, risk.Rerouting{
+		Domain:         name,
+		IsNew:          old == nil,
+		BecomesDefault: wanted.GetDefault() && view.Default != name,
+		StopsFolding:   old.GetFoldCase() && !wanted.GetFoldCase(),
+	})
+	if err != nil {
+		return err
 	}
 	return check.Assess(ctx, change, known...)
 }

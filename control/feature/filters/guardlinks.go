@@ -26,6 +26,8 @@ type AnnouncedLink struct {
 	NotBefore   catalog.Optional[catalog.Moment] `json:"not_before,omitempty"`
 	NotAfter    catalog.Optional[catalog.Moment] `json:"not_after,omitempty"`
 	FallbackURL catalog.Optional[string]         `json:"fallback_url,omitempty"`
+	Aliases     catalog.Optional[[]string]       `json:"aliases,omitempty"`
+	Forward     catalog.Optional[link.Forward]   `json:"forward,omitempty"`
 	Allow       catalog.Optional[[]string]       `json:"allow,omitempty"`
 	Guard       catalog.Optional[[]string]       `json:"guard,omitempty"`
 	Tags        catalog.Optional[[]string]       `json:"tags,omitempty"`
@@ -81,6 +83,7 @@ func (a AnnouncedLink) applyTo(ctx context.Context, checker *catalog.Checker, st
 	changed := state.ToLink(state.FromLink(stored), stored.Revision)
 	patch := &catalog.LinkPatch{
 		State: a.State, NotBefore: a.NotBefore, NotAfter: a.NotAfter, FallbackURL: a.FallbackURL,
+		Aliases: a.Aliases, Forward: a.Forward,
 		Allow: a.Allow, Guard: a.Guard, Tags: a.Tags, Campaign: a.Campaign, Filters: a.Filters,
 	}
 	if err := checker.Patch(ctx, changed, patch); err != nil {

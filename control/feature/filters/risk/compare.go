@@ -168,6 +168,9 @@ func (c *comparison) outcomeFor(edges pair, visit int, from address) (result out
 	was := &c.earlier.visits[visit]
 	result.before = edges.before.decide(was, from)
 	result.after = edges.after.decide(&c.later.visits[visit], from)
+	if c.losesItsWay(was) {
+		result.after = turnedAway(otherPath)
+	}
 	result.harm, result.cause = harmOf(result.before, result.after, c.before.isInBrowser(&was.Visit))
 	return result
 }

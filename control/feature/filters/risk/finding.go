@@ -28,9 +28,20 @@ const (
 // cause is the filter, and its rule if that is known, by which visits are harmed.
 type cause struct {
 	filter, rule string
-	// isClosedLink says that no filter is asked, since the link is deleted, not active or not open.
-	isClosedLink bool
+	// noFilter is the clause for a cause that comes before any filter is asked.
+	noFilter string
 }
+
+// The causes that come before filters.
+const (
+	deletedLink  = "the cause is that links are deleted"
+	inactiveLink = "the cause is that links are paused or banned"
+	endedLink    = "the cause is that links are archived or have expired"
+	earlyLink    = "the cause is that links open only later"
+	otherPath    = "the cause is that links lose an alias or stop forwarding paths"
+	otherCase    = "the cause is that visitors write slugs with capitals"
+	otherDomain  = "the cause is that visitors come by a host that is not registered, and get the default domain's links today"
+)
 
 // Finding is a reason to think that a change is a mistake, as a sentence.
 type Finding string
@@ -119,8 +130,8 @@ func (t *toll) finding(occasion string) Finding {
 		text += "; " + occasion
 	}
 	switch why := t.mainCause(); {
-	case why.isClosedLink:
-		text += "; the cause is that links are deleted or closed"
+	case why.noFilter != "":
+		text += "; " + why.noFilter
 	case why.rule != "":
 		text += fmt.Sprintf("; the cause is the rule %s of the filter %s", strconv.Quote(why.rule), why.filter)
 	case why.filter != "":
@@ -167,7 +178,8 @@ func (t *toll) amount() string {
 
 func (t *toll) mainCause() cause {
 	return slices.MinFunc(slices.Collect(maps.Keys(t.causes)), func(a, b cause) int {
-		return cmp.Or(t.causes[b]-t.causes[a], cmp.Compare(a.filter, b.filter), cmp.Compare(a.rule, b.rule))
+		return cmp.Or(t.causes[b]-t.causes[a],
+			cmp.Compare(a.filter, b.filter), cmp.Compare(a.rule, b.rule), cmp.Compare(a.noFilter, b.noFilter))
 	})
 }
 

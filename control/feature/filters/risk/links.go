@@ -2,6 +2,7 @@ package risk
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"suodi/control/feature/filters/rollout"
@@ -37,13 +38,38 @@ func (c Change) readVersions(r raftstore.Reader, visited []link.Key) (before, af
 
 // closedFate returns what happens to visits to a link that is deleted, not active, or not open at some time.
 func closedFate(l *link.Link, now time.Time) (result fate, isClosed bool) {
-	refusal := fate{action: abi.Deny, by: cause{isClosedLink: true}}
-	if l == nil || l.State == link.StatePaused || l.State == link.StateBanned {
-		return refusal, true
+	switch {
+	case l == nil:
+		return turnedAway(deletedLink), true
+	case l.State == link.StatePaused || l.State == link.StateBanned:
+		return turnedAway(inactiveLink), true
+	case l.State == link.StateArchived || l.NotAfter != nil && !now.Before(*l.NotAfter):
+		if l.FallbackURL != "" {
+			return fate{action: abi.Route, url: l.FallbackURL, by: cause{noFilter: endedLink}}, true
+		}
+		return turnedAway(endedLink), true
+	case l.NotBefore != nil && now.Before(*l.NotBefore):
+		return turnedAway(earlyLink), true
 	}
-	hasEnded := l.State == link.StateArchived || l.NotAfter != nil && !now.Before(*l.NotAfter)
-	if hasEnded && l.FallbackURL != "" {
-		return fate{action: abi.Route, url: l.FallbackURL, by: refusal.by}, true
+	return fate{}, false
+}
+
+func turnedAway(why string) fate { return fate{action: abi.Deny, by: cause{noFilter: why}} }
+
+// losesItsWay reports whether a visit has found its link by an alias or a forwarded path that the change takes away.
+func (c *comparison) losesItsWay(sample *rollout.Sample) bool {
+	before, after := c.before.links[sample.Link], c.after.links[sample.Link]
+	if before == nil || after == nil {
+		return false
 	}
-	return refusal, hasEnded || l.NotBefore != nil && now.Before(*l.NotBefore)
+	requested := string(link.Slug(sample.Visit.Slug).Fold())
+	return isFoundBy(before, requested) && !isFoundBy(after, requested)
+}
+
+// isFoundBy reports whether a folded slug is that of a link or of one of its aliases, or a path that it forwards.
+func isFoundBy(l *link.Link, requested string) bool {
+	return slices.ContainsFunc(append([]string{string(l.Slug)}, l.Aliases...), func(slug string) bool {
+		slug = string(link.Slug(slug).Fold())
+		return requested == slug || l.Forward.Path && strings.HasPrefix(requested, slug+"/")
+	})
 }
