@@ -3,7 +3,10 @@ package up
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"strings"
 
+	"suodi/control/cli/command"
 	"suodi/control/cli/daemon"
 	"suodi/control/client"
 	"suodi/control/lib/configfile"
@@ -33,13 +36,26 @@ func (u *up) registerDomain(ctx context.Context, at places) error {
 		u.links = cmp.Or(u.base, u.baseURL())
 	}
 	if u.links != is {
-		if _, _, err := u.session.ChangeDomain(ctx, u.domain, map[string]any{"base_url": u.links}, client.Change{}); err != nil {
+		if err := u.setBaseURL(ctx); err != nil {
 			return err
 		}
 		u.Say("short links on %s begin with %s", u.domain, u.links)
 	}
 	if isAsked { // so that the next run does not set it again
 		_, err = configfile.Edit(at.controlFile, []configfile.Key{{Name: "base-url", Value: u.base}})
+	}
+	return err
+}
+
+// setBaseURL registers the domain if it is new, which may take their links from visitors who use its name already.
+func (u *up) setBaseURL(ctx context.Context) error {
+	send := func(guard command.Guard) (*client.Domain, *client.Response, error) {
+		return u.session.ChangeDomainUnder(ctx, guard, u.domain, map[string]any{"base_url": u.links}, client.Change{})
+	}
+	_, _, err := command.Guarded(u.Line, &command.Caution{}, u.domain, send)
+	if risks := command.Risks(err); len(risks) > 0 {
+		return fmt.Errorf("%s; to go ahead, run `suodi domain set %s --yes %[2]s`, and then this again",
+			strings.Join(risks, "; "), u.domain)
 	}
 	return err
 }
