@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -83,11 +84,7 @@ func (a *applying) tryOne(ctx context.Context, c *change) error {
 	kind, _, _ := strings.Cut(c.Thing, " ")
 	switch {
 	case c.Action == removal:
-		err := a.remove(ctx, c)
-		if kind == listKind.name && errors.Is(err, client.ErrConflict) && a.changesFilters() {
-			return nil // The rules that use it may be among those that are changed or removed first.
-		}
-		return err
+		return a.tryRemoval(ctx, c)
 	case kind == allLinks:
 		return a.announce(ctx, c)
 	case kind == blocklistKind.name:
@@ -113,12 +110,33 @@ func (a *applying) tryOne(ctx context.Context, c *change) error {
 	return a.save(ctx, c)
 }
 
-// changesFilters reports whether any filter is created, changed or removed.
-func (a *applying) changesFilters() bool {
-	return slices.ContainsFunc(
-		a.changes,
-		func(c *change) bool { return strings.HasPrefix(c.Thing, filterKind.name+" ") },
-	)
+// tryRemoval asks whether a removal would be accepted. A list goes only after the rules that use it.
+func (a *applying) tryRemoval(ctx context.Context, c *change) error {
+	refusal := a.remove(ctx, c)
+	name, isList := strings.CutPrefix(c.Thing, listKind.name+" ")
+	if !isList || !errors.Is(refusal, client.ErrConflict) {
+		return refusal
+	}
+	list, _, err := a.GetList(ctx, client.GetListRequest{Name: name})
+	if err != nil {
+		return err
+	}
+	for _, filter := range list.UsedBy {
+		if !a.frees(filter, name) {
+			return refusal
+		}
+	}
+	return nil
+}
+
+// frees reports whether a filter is removed, or gets a version that does not name a list.
+func (a *applying) frees(filter, list string) bool {
+	return slices.ContainsFunc(a.changes, func(c *change) bool {
+		if c.Thing != filterKind.name+" "+filter {
+			return false
+		}
+		return c.Action == removal || !bytes.Contains(c.declared.source, []byte("lists."+list))
+	})
 }
 
 // mistakes returns one error for all; nil for none.
