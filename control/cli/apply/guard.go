@@ -68,6 +68,9 @@ func announcementOf(c *change) map[string]any {
 			announced[f.Field] = f.Wanted
 		}
 	}
+	if c.declared != nil && c.declared.from != "" {
+		delete(announced, "aliases") // They go with the new slug, which the link does not have yet.
+	}
 	if len(announced) == 0 {
 		return nil
 	}

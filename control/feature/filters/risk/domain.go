@@ -51,8 +51,11 @@ func (c *comparison) onDomains(ctx context.Context) ([]Finding, error) {
 			continue
 		}
 		visitors := c.earlier.of(home.Domain)
-		subject := fmt.Sprintf("this is about the domain %s", home.Domain)
+		subject := aboutDomain(home.Domain)
 		if len(visitors.visits) < rollout.LeastPeople {
+			if c.change.Make == nil { // It is about links, and other domains' visits do not go to them.
+				continue
+			}
 			visitors = c.earlier.sentTo(home)
 			subject = fmt.Sprintf("this is about the domain %s, as if all visits went there", home.Domain)
 		}
@@ -63,6 +66,8 @@ func (c *comparison) onDomains(ctx context.Context) ([]Finding, error) {
 	}
 	return nil, nil
 }
+
+func aboutDomain(name link.Domain) string { return fmt.Sprintf("this is about the domain %s", name) }
 
 // of returns the visits to a domain.
 func (c crowd) of(domain link.Domain) crowd {

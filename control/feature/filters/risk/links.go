@@ -66,10 +66,13 @@ func (c *comparison) losesItsWay(sample *rollout.Sample) bool {
 	return isFoundBy(before, requested) && !isFoundBy(after, requested)
 }
 
-// isFoundBy reports whether a folded slug is that of a link or of one of its aliases, or a path that it forwards.
+// isFoundBy reports whether a folded slug is that of a link or of one of its aliases, or a path below that it serves.
 func isFoundBy(l *link.Link, requested string) bool {
 	return slices.ContainsFunc(append([]string{string(l.Slug)}, l.Aliases...), func(slug string) bool {
 		slug = string(link.Slug(slug).Fold())
+		if link.Slug(slug).IsPrefix() {
+			return strings.HasPrefix(requested+"/", strings.TrimSuffix(slug, "*"))
+		}
 		return requested == slug || l.Forward.Path && strings.HasPrefix(requested, slug+"/")
 	})
 }

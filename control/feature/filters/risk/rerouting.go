@@ -7,6 +7,7 @@ import (
 	"suodi/control/feature/filters/rollout"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
+	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
 
@@ -34,34 +35,79 @@ func (a *Assessor) AssessRerouting(ctx context.Context, change Rerouting) ([]Fin
 	if len(recent) < leastFew {
 		return nil, nil
 	}
-	lost := newToll(crowd{visits: recent, isFew: len(recent) < rollout.LeastPeople})
-	err := a.Stage.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return change.count(r, recent, lost) })
-	if err != nil || !lost.isHeavy() {
+	var losses []cause
+	err := a.Stage.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		view, err := a.Catalog.Read(r)
+		if err != nil {
+			return err
+		}
+		losses, err = change.losses(r, view, recent)
+		return err
+	})
+	if err != nil {
 		return nil, err
 	}
-	return []Finding{lost.finding("")}, nil
+	return change.findings(recent, losses), nil
 }
 
-// count adds to a toll the visits that would find no link.
-func (c Rerouting) count(r raftstore.Reader, visits []rollout.Sample, lost *toll) error {
-	var sought []link.Key // where the visits that come to this domain instead of the default one will look
+// losses returns for each visit why it would find no link; the zero cause if it would find one.
+func (c Rerouting) losses(r raftstore.Reader, view *catalog.View, visits []rollout.Sample) ([]cause, error) {
+	causes := make([]cause, len(visits))
 	for i := range visits {
 		sample := &visits[i]
-		switch host := sample.UnregisteredHost; {
-		case host != "" && (host == c.Domain || c.BecomesDefault):
-			sought = append(sought, link.Key{Domain: c.Domain, Slug: sample.Link.Slug})
-		case c.StopsFolding && sample.Link.Domain == c.Domain && needsFolding(sample):
-			lost.add(refused, cause{noFilter: otherCase})
+		if c.StopsFolding && sample.Link.Domain == c.Domain && needsFolding(sample) {
+			causes[i].noFilter = otherCase
+		}
+		if !c.takesOver(view, sample.UnregisteredHost) {
+			continue
+		}
+		found, err := state.GetLink(r, link.Key{Domain: c.Domain, Slug: soughtSlug(sample)})
+		if err != nil {
+			return nil, err
+		}
+		if found == nil {
+			causes[i].noFilter = otherDomain
 		}
 	}
-	missing := len(sought)
-	if err := state.GetLinks(r, sought, func(int, *link.Link) { missing-- }); err != nil {
-		return err
+	return causes, nil
+}
+
+// takesOver reports whether the visits by a host, which was not registered when they came, would go to the domain.
+func (c Rerouting) takesOver(view *catalog.View, host link.Domain) bool {
+	_, isRegisteredNow := view.Domains[host]
+	return host != "" && !isRegisteredNow && (host == c.Domain || c.BecomesDefault)
+}
+
+// findings judges the losses among all visits, and then among those to the domain itself.
+func (c Rerouting) findings(visits []rollout.Sample, losses []cause) []Finding {
+	everybody := crowd{visits: visits, isFew: len(visits) < rollout.LeastPeople}
+	ofAll, ofDomain := newToll(everybody), newToll(everybody.of(c.Domain))
+	for i, why := range losses {
+		if why == (cause{}) {
+			continue
+		}
+		ofAll.add(refused, why)
+		if visits[i].Link.Domain == c.Domain {
+			ofDomain.add(refused, why)
+		}
 	}
-	for range missing {
-		lost.add(refused, cause{noFilter: otherDomain})
+	switch {
+	case ofAll.isHeavy():
+		return []Finding{ofAll.finding("")}
+	case ofDomain.visits >= rollout.LeastPeople && ofDomain.isHeavy():
+		return about([]Finding{ofDomain.finding("")}, aboutDomain(c.Domain))
 	}
 	return nil
+}
+
+// soughtSlug returns the slug by which a visit has found its link: the link's own, or else an alias.
+func soughtSlug(sample *rollout.Sample) link.Slug {
+	requested := link.Slug(sample.Visit.Slug)
+	own := &link.Link{Slug: sample.Link.Slug, Forward: link.Forward{Path: true}}
+	if requested == "" || isFoundBy(own, string(requested.Fold())) {
+		return sample.Link.Slug
+	}
+	return requested
 }
 
 // needsFolding reports whether a visit has asked for its slug in another case. What follows the first slash may be a
