@@ -44,10 +44,12 @@ func (d *apiDescription) fieldsOf(operation string) []string {
 
 // tries reports whether an operation can be asked whether it would accept a request. Older control planes
 // would carry it out.
-func (d *apiDescription) tries(operation string) bool { return d.takes(operation, client.DryRunHeader) }
+func (d *apiDescription) tries(operation string) bool {
+	return d.hasParameter(operation, client.DryRunHeader)
+}
 
-// takes reports whether the control plane has an operation, and that has a parameter.
-func (d *apiDescription) takes(operation, parameter string) bool {
+// hasParameter reports whether the control plane has an operation, and that has a parameter.
+func (d *apiDescription) hasParameter(operation, parameter string) bool {
 	for _, methods := range d.Paths {
 		for _, o := range methods {
 			if o.OperationID == operation {

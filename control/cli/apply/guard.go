@@ -32,7 +32,7 @@ var decidingFields = []string{
 // announcements returns the requests that tell the guard about the changes of existing links. An older control plane
 // gets none.
 func (a *applying) announcements() (all []*change) {
-	if a.api == nil || !a.api.takes("announce-link-changes", "strict") {
+	if a.api == nil || !a.api.hasParameter("announce-link-changes", "strict") {
 		return nil
 	}
 	var missing map[string]bool
@@ -100,16 +100,21 @@ func (a *applying) announce(ctx context.Context, c *change) error {
 // heedBlocked asks or warns if a block list would block existing links by new entries.
 func (a *applying) heedBlocked(ctx context.Context, c *change) error {
 	changesEntries := slices.ContainsFunc(c.Fields, func(f difference) bool { return f.Field == "entries" })
-	if c.Action != creation && !changesEntries || !a.api.takes("put-blocklist", "dry_run") {
+	hasNewEntries := c.Action == creation || changesEntries
+	if !hasNewEntries || !a.api.hasParameter("put-blocklist", "dry_run") {
 		return nil
 	}
 	call := c.declared.request(c.wanted(), "")
 	call.Query.Set("dry_run", "true")
 	call.Endless = true // It reads all links.
 	var answer struct{ Effect client.BlockEffect }
-	if _, err := a.Session.Do(ctx, call, &answer); err != nil {
+	_, err := a.Session.Do(ctx, call, &answer)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err != nil {
 		risk := fmt.Sprintf("it is unknown whether it blocks links; %s", a.Explain(err))
-		return cmp.Or(ctx.Err(), a.caution.Heed(a.Line, c.declared.name, risk, false))
+		return a.caution.Heed(a.Line, c.declared.name, risk, false)
 	}
 	if answer.Effect.Blocked == 0 {
 		return nil

@@ -103,15 +103,20 @@ func (g *Caution) Preview(c *Line, name string, send func(Guard) (*client.Respon
 // Heed treats a risk that the command has found itself as Send treats those of the control plane. With mayAsk false, a
 // person is only warned, too.
 func (g *Caution) Heed(c *Line, name, risk string, mayAsk bool) error {
-	switch {
-	case g.guard(name, false).Confirm != "":
-	case g.Strict:
+	if g.guard(name, false).Confirm != "" {
+		return nil
+	}
+	if g.Strict {
 		detail := risk + "; nothing was changed; to go ahead, confirm with its name"
 		problem := &client.Problem{Type: client.NeedsConfirmation, Status: http.StatusConflict, Detail: detail}
 		return unconfirmed(problem, name)
-	case !mayAsk || !c.IsAtTerminal():
+	}
+	if !mayAsk || !c.IsAtTerminal() {
 		warnOf(c, name, []string{risk})
-	case !g.ask(c, name, []string{risk}):
+		return nil
+	}
+	isConfirmed := g.ask(c, name, []string{risk})
+	if !isConfirmed {
 		return errDeclined
 	}
 	return nil
