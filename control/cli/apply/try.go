@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"suodi/control/cli/command"
+	"suodi/control/cli/filters"
 	"suodi/control/cli/output"
 	"suodi/control/client"
 )
@@ -129,13 +130,17 @@ func (a *applying) tryRemoval(ctx context.Context, c *change) error {
 	return nil
 }
 
-// frees reports whether a filter is removed, or gets a version that does not name a list.
+// frees reports whether a filter is removed, or gets rules that do not name a list. A module may still ask for it.
 func (a *applying) frees(filter, list string) bool {
 	return slices.ContainsFunc(a.changes, func(c *change) bool {
 		if c.Thing != filterKind.name+" "+filter {
 			return false
 		}
-		return c.Action == removal || !bytes.Contains(c.declared.source, []byte("lists."+list))
+		if c.Action == removal {
+			return true
+		}
+		source := c.declared.source
+		return !filters.IsModule(source) && !bytes.Contains(source, []byte("lists."+list))
 	})
 }
 
