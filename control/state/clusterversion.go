@@ -17,7 +17,7 @@ import (
 
 // LatestVersion is the newest cluster version that this program supports; the package comment says
 // when to raise it.
-const LatestVersion = 8
+const LatestVersion = 9
 
 // What each cluster version introduced. Every change to how commands are applied gets a line here,
 // which its operation refers to; the versions of link fields are in link.Fields.
@@ -96,6 +96,8 @@ const (
 
 	appButtonVersion = 8 // buttons of pages may lead into apps, as with mailto: and tel:
 	workerVersion    = 8 // there are workers
+
+	DigestVersion = 9 // nodes keep a digest of their state, and compare it
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
