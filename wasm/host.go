@@ -116,6 +116,13 @@ func NewHost(config Config) (host *Host, err error) {
 	return h, nil
 }
 
+// AssumeTraffic replaces Config.Traffic and Config.FromOneAddress. Unlike the other methods, it must not be called while
+// a visit is in a slot: it is for hosts that try filters out.
+func (h *Host) AssumeTraffic(visitsPerSecond float64, fromOneAddress bool) {
+	h.config.Traffic = visitsPerSecond
+	h.config.FromOneAddress = fromOneAddress
+}
+
 // Chain returns the active chain for inspection; to run it, acquire a slot.
 func (h *Host) Chain() *Chain { return h.chain.Load() }
 

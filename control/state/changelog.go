@@ -257,6 +257,19 @@ func NextUsedBucket(r raftstore.Reader, from uint16) (uint16, error) {
 	return link.Buckets, nil
 }
 
+// FeedRecord returns the record that edges hold under a flat link key, or nil if they hold none.
+func FeedRecord(r raftstore.Reader, flat []byte) ([]byte, error) {
+	main, stored, revision, err := linkOf(r, flat)
+	if err != nil || stored == nil || stored.GetDeletedAt() != 0 {
+		return nil, err
+	}
+	records := recorder{reader: r, bucket: link.Bucket(flat)}
+	if isAlias := !bytes.Equal(main, flat); isAlias {
+		return records.aliasRecord(nil, stored, revision)
+	}
+	return records.record(nil, stored, revision)
+}
+
 // errStop ends a walk early.
 var errStop = errors.New("stop")
 

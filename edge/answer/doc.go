@@ -24,6 +24,7 @@
 //   - address.go finds old addresses, and chain.go leads visitors past links that only lead to others.
 //   - origin.go has what differs on a site, a domain with an origin: what nothing else answers is passed there.
 //   - worker.go has what workers and the edges that supply them need.
+//   - foresee.go has what the control plane's model edge needs.
 //   - click.go decides which visits count as clicks, and counts.go counts all of them for metrics.
 //
 // # Slots

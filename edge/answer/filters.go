@@ -79,10 +79,13 @@ func (v *visit) answerVerdict() flow {
 // runChain runs the cluster's chain until a filter decides.
 func (v *visit) runChain() (decided bool) {
 	for from := 0; ; from = v.verdict.At + 1 {
-		if v.trace == nil {
-			v.verdict = v.slot.Run(v.chain, from)
-		} else {
+		switch {
+		case v.trace != nil:
 			v.verdict = v.traceChain(from)
+		case v.foresight != nil:
+			v.verdict = v.foreseeChain(from)
+		default:
+			v.verdict = v.slot.Run(v.chain, from)
 		}
 		if v.verdict.At >= v.chain.Len() {
 			return false
@@ -110,10 +113,13 @@ func (v *visit) runBound() {
 }
 
 func (v *visit) runOne(filter boundFilter) (decided bool) {
-	if v.trace == nil {
-		v.verdict = v.slot.Call(v.chain, filter.place, filter.params)
-	} else {
+	switch {
+	case v.trace != nil:
 		v.verdict = v.traceFilter(filter.place, filter.params)
+	case v.foresight != nil:
+		v.verdict = v.foreseeFilter(filter.place, filter.params)
+	default:
+		v.verdict = v.slot.Call(v.chain, filter.place, filter.params)
 	}
 	v.checkVerdict()
 	return v.verdict.Action != abi.Pass
@@ -184,6 +190,9 @@ func (v *visit) failVerdict(err error) {
 		v.verdict = v.slot.Fail(v.chain, v.verdict, err)
 	} else {
 		v.verdict = v.traceFailure(err)
+	}
+	if v.foresight != nil {
+		v.foresight.fate.Rejected = v.verdict
 	}
 }
 

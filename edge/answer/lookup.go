@@ -31,6 +31,9 @@ func (v *visit) lookUp() flow {
 	if !found && !v.domain.isLiteral {
 		record, found = v.lookUpBare()
 	}
+	if !found && v.foresight != nil {
+		record, found = v.assumeLink()
+	}
 	switch {
 	case !found && (!wasComplete || !links.Complete()): // a file that was damaged meanwhile may have held the link
 		return v.showUnavailable(outcomeIncomplete)

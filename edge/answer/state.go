@@ -19,7 +19,7 @@ func (v *visit) checkState() flow {
 	default:
 		return v.answerEnded()
 	}
-	if opens := v.record.NotBefore(); opens != 0 && v.now().Unix() < opens {
+	if opens := v.record.NotBefore(); opens != 0 && v.openAt().Unix() < opens {
 		return v.showCountdown(time.Unix(opens, 0))
 	}
 	if v.hasExpired() {
@@ -34,7 +34,7 @@ func (v *visit) checkState() flow {
 
 func (v *visit) hasExpired() bool {
 	expires := v.record.NotAfter()
-	return expires != 0 && v.now().Unix() >= expires
+	return expires != 0 && v.openAt().Unix() >= expires
 }
 
 // isLinkOver reports whether the link is archived or has expired.

@@ -33,6 +33,8 @@ type visitState struct {
 	routing  *Routing    // nil until the edge has data
 	trace    *trace      // nil unless the visit is being explained
 
+	foresight *foresight // nil unless the visit is being foreseen
+
 	// What the request says.
 	headers knownHeaders
 	address netip.Addr // the visitor's, once client has determined it
@@ -178,6 +180,9 @@ func (v *visit) end() {
 			v.addDomainHeaders()
 		}
 		v.count()
+		if v.foresight != nil {
+			v.noteFate()
+		}
 		v.recordClick()
 		if v.config.AccessLog != nil {
 			v.log()
