@@ -9,6 +9,7 @@ import (
 	"cel.dev/cel-go/common/types"
 
 	"suodi/wasm/abi"
+	"suodi/wasm/rules/steps"
 )
 
 // Limits of one pattern.
@@ -18,6 +19,13 @@ const (
 	maxStates  = 2_000      // states before equivalent ones are merged
 	maxPattern = 32 << 10   // bytes of the table; below 2^17, so that a row's index fits 16 bits
 )
+
+// maxMeasured is the size from which a pattern is not even compiled. Measuring is not exact, so it leaves room.
+const maxMeasured = 2 * maxProgram
+
+func tooManySteps(size int) error {
+	return fmt.Errorf("the pattern compiles to %d steps; the limit is %d: use fewer repetitions", size, maxProgram)
+}
 
 // The layout of a pattern's table: a column for each byte's value, u8; the
 // number of columns and the row where matching begins, u16; then the rows, a
@@ -58,12 +66,16 @@ func compilePattern(expression string, work *int) (*pattern, error) {
 		}
 		return nil, fmt.Errorf("not a regular expression: %w", err)
 	}
+	if size := steps.Of(tree); size > maxMeasured {
+		return nil, tooManySteps(size)
+	}
 	program, err := syntax.Compile(tree.Simplify())
 	if err != nil {
 		return nil, fmt.Errorf("not a regular expression: %w", err)
 	}
 	if len(program.Inst) > maxProgram {
-		return nil, fmt.Errorf("the pattern compiles to %d steps; the limit is %d: use fewer repetitions", len(program.Inst), maxProgram)
+		*work -= len(program.Inst)
+		return nil, tooManySteps(len(program.Inst))
 	}
 	for i := range program.Inst { // the cost of its alphabet
 		*work -= 1 + len(program.Inst[i].Rune)

@@ -3,6 +3,7 @@ package rules
 import (
 	"math"
 	"regexp"
+	"regexp/syntax"
 	"strings"
 	"unicode/utf8"
 
@@ -11,6 +12,7 @@ import (
 	"cel.dev/cel-go/common/types"
 
 	"suodi/wasm/abi"
+	"suodi/wasm/rules/steps"
 	"suodi/wasm/visit"
 )
 
@@ -142,16 +144,25 @@ func pathBeginning(function string, operand ast.Expr) string {
 	literal, _ := literalOf(operand).(types.String)
 	text := string(literal)
 	if function == "matches" {
-		text = ""
-		if expression, err := regexp.Compile(
-			strings.TrimPrefix(string(literal), "^"),
-		); err == nil &&
-			strings.HasPrefix(string(literal), "^") {
-			text, _ = expression.LiteralPrefix()
-		}
+		text = anchoredBeginning(text)
 	}
 	if function == "contains" || function == "endsWith" || !strings.HasPrefix(text, "/") {
 		return "/"
 	}
+	return text
+}
+
+// anchoredBeginning returns the text that an expression has after its ^; empty if it has none, or cannot be used.
+func anchoredBeginning(expression string) string {
+	rest, isAnchored := strings.CutPrefix(expression, "^")
+	tree, err := syntax.Parse(rest, syntax.Perl)
+	if !isAnchored || err != nil || steps.Of(tree) > maxMeasured {
+		return ""
+	}
+	program, err := syntax.Compile(tree.Simplify())
+	if err != nil {
+		return ""
+	}
+	text, _ := program.Prefix()
 	return text
 }

@@ -300,6 +300,7 @@ func (r *Reader) Parse(record Record, row *Row) (ok bool) {
 	if record.slashed != 0 {
 		row.lose("slug", fmt.Sprintf("has the same path as row %d, but only one of the two links includes the paths below it: unlike on the old server, the path with just a trailing slash leads to the other link", record.slashed))
 	}
+	row.Err = cmp.Or(row.Err, r.checkHost(row.Link.Domain))
 	r.place(&row.Link)
 	if row.Err == nil && !row.IsRule {
 		row.Err = r.finish(row)
@@ -382,6 +383,28 @@ func (r *Reader) place(l *link.Link) {
 	if r.options.Domain != "" && (l.Domain == "" || !r.keepsHosts) {
 		l.Domain = r.options.Domain
 	}
+}
+
+// otherHostError refuses a redirect for a host that the import is not for.
+type otherHostError struct{ host, wanted link.Domain }
+
+func (e otherHostError) Error() string {
+	return fmt.Sprintf("is for the host %s, but the import is for %s; to change that domain too, add the domain %s=%s",
+		e.host, e.wanted, e.host, e.host)
+}
+
+// checkHost refuses a host of the file that would stay what it is, although the options name another domain and not
+// this one: it may be somebody else's. A domain's name with and without www count as one.
+func (r *Reader) checkHost(host link.Domain) error {
+	if !r.keepsHosts || r.options.Domain == "" || host == "" {
+		return nil
+	}
+	host = canonical(host)
+	_, isNamed := r.options.Domains[host]
+	if isNamed || strings.TrimPrefix(string(host), "www.") == strings.TrimPrefix(string(r.options.Domain), "www.") {
+		return nil
+	}
+	return otherHostError{host, r.options.Domain}
 }
 
 // domainOf returns the domain that a link for a host of the file, or for none, will be on.

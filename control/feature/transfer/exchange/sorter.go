@@ -21,6 +21,7 @@ type sorter struct {
 	looked bool
 
 	sets     map[link.Domain]*patterns.Set
+	budget   patterns.Budget
 	admitted []RuleSet
 	byRow    map[uint64]*sorting // of the rows that have rules in a set
 	found    findings
@@ -128,6 +129,8 @@ func (s *sorter) sort(record *Record) {
 	case errors.Is(err, patterns.ErrOnlyHTTP) && hasFilters:
 		c.isRule = true
 		c.lose(err.Error())
+	case errors.As(err, new(otherHostError)):
+		c.err = err
 	case c.isLink && err == nil:
 		s.sortLink(&c)
 	case err == nil:
@@ -156,7 +159,7 @@ func (s *sorter) place(c *candidate, record Record) error {
 		err = cmp.Or(err, wrong)
 	}
 	if len(c.rules) > 0 { // Of alternatives, some may be for other hosts.
-		return nil
+		return s.reader.checkHost(hostOf(&rules[0]))
 	}
 	return err
 }
@@ -241,7 +244,7 @@ func (s *sorter) add(c *candidate, rules []patterns.Rule) error {
 			}
 		}
 	}
-	if err := s.setOf(c.domain).Add(c.row.Number, rules); err != nil {
+	if err := s.setOf(c.domain).Add(c.row.Number, rules, &s.budget); err != nil {
 		return err
 	}
 	s.byRow[c.row.Number] = c.sorting

@@ -249,7 +249,8 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 		{".htaccess", `RewriteRule (a|b)*a(a|b){15}$ /b [R]`, "cannot become a rule: the pattern needs"},
 		{"nginx.conf", "server { listen 80; return 301 https://$host$request_uri; }", "no link; is for visits without HTTPS"},
 		{"Caddyfile", `redir "/tea list.html" "/teas/"`, "shop.example/tea list.html[] /teas/"},
-		{"_redirects", "/menu /m\nhttps://former.example/* https://new.example/:splat", "former.example/*[] https://new.example/"},
+		{"_redirects", "/menu /m\nhttps://former.example/* https://new.example/:splat", "is for the host former.example"},
+		{"_redirects", "/menu /m\nhttps://www.shop.example/* https://new.example/:splat", "www.shop.example/*[] https://new"},
 		{"netlify.toml", "[[redirects]]\nfrom = '/menu'\nto = '/m'", "shop.example/menu[menu/] /m"},
 		{"firebase.json", `{"hosting": [{"redirects": [{"source": "/a", "destination": "/m"}]}]}`, "example/a[] /m"},
 	} {

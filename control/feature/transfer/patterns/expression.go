@@ -1,29 +1,11 @@
 package patterns
 
 import (
-	"errors"
-	"fmt"
 	"iter"
 	"regexp"
-	"regexp/syntax"
 	"strings"
 	"unicode/utf8"
 )
-
-// maxExpression is the longest regular expression, in bytes.
-const maxExpression = 4 << 10
-
-// compile compiles an expression, or says what RE2 cannot do.
-func compile(expression string) (*regexp.Regexp, error) {
-	if len(expression) > maxExpression {
-		return nil, fmt.Errorf("has a regular expression of more than %d bytes; split it", maxExpression)
-	}
-	compiled, err := regexp.Compile(expression)
-	if wrong, isWrong := errors.AsType[*syntax.Error](err); isWrong {
-		return nil, fmt.Errorf("has %.40s in its regular expression, which rules cannot use: they have RE2's syntax, without look-around and back references; write the rule by hand", wrong.Expr)
-	}
-	return compiled, err
-}
 
 // token is a part of an expression: an escape, a class in brackets, the beginning of a group, or a character.
 type token struct {

@@ -203,6 +203,9 @@ func (r *Rule) Site() string { return origin.FindString(r.to) }
 
 // OnlyRoot returns the rule for the bare domain alone, if it may apply there.
 func (r *Rule) OnlyRoot() (Rule, bool) {
+	if len(r.beginning()) > len("/") {
+		return Rule{}, false
+	}
 	for _, t := range r.tests {
 		if t.subject != path {
 			continue

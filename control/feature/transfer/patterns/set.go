@@ -43,15 +43,15 @@ func (m *member) holds(e example) bool {
 	return true
 }
 
-// Add appends the rules of a row, which have been placed: all or none.
-func (s *Set) Add(row uint64, rules []Rule) error {
+// Add appends the rules of a row, which have been placed: all or none. It charges them to the budget of their file.
+func (s *Set) Add(row uint64, rules []Rule, budget *Budget) error {
 	if len(s.members)+len(rules) > MaxRules {
 		return errFull
 	}
 	added := make([]*member, len(rules))
 	for i, rule := range rules {
 		added[i] = &member{Rule: rule, row: row}
-		if err := added[i].prepare(); err != nil {
+		if err := added[i].prepare(budget); err != nil {
 			return err
 		}
 	}
@@ -61,9 +61,9 @@ func (s *Set) Add(row uint64, rules []Rule) error {
 	return nil
 }
 
-func (m *member) prepare() error {
+func (m *member) prepare(budget *Budget) error {
 	for _, t := range m.tests {
-		compiled, err := compile(t.expression)
+		compiled, err := budget.compile(t.expression)
 		if err != nil {
 			return err
 		}
