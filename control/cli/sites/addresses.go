@@ -149,12 +149,29 @@ func (a *addressReader) readFile(ctx context.Context, source string) (listed []s
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	var begun bytes.Buffer // A log is known by its first line, so little of it is kept here.
+	var begun beginning
 	contents, err := sitemap.Read(ctx, io.TeeReader(file, &begun), &a.list)
-	if a.takesLogs && errors.Is(err, sitemap.ErrUnknown) {
-		return nil, a.readLog(ctx, io.MultiReader(&begun, file))
+	if a.takesLogs && errors.Is(err, sitemap.ErrUnknown) && !begun.isCut {
+		return nil, a.readLog(ctx, io.MultiReader(&begun.kept, file))
 	}
 	return contents.Listed, err
+}
+
+// maxBeginning is how many bytes of a file can be read once more. A log is known by its first line.
+const maxBeginning = 1 << 20
+
+// beginning keeps what is written to it, as long as that is little.
+type beginning struct {
+	kept  bytes.Buffer
+	isCut bool
+}
+
+func (b *beginning) Write(data []byte) (int, error) {
+	b.isCut = b.isCut || b.kept.Len()+len(data) > maxBeginning
+	if b.isCut {
+		return len(data), nil
+	}
+	return b.kept.Write(data)
 }
 
 // readLog adds the addresses that worked: those that were requested with GET, and not answered with an error.

@@ -23,6 +23,10 @@ const (
 	MaxSitemaps = 1000
 	// maxToken is the length of the longest tag, text or line, in bytes.
 	maxToken = 256 << 10
+	// maxEntries is how many lines a text may have, and how many addresses XML, with those that are empty or repeated.
+	maxEntries = 4 * MaxAddresses
+	// maxGap is how many bytes there may be between two addresses. It leaves room for a page's thousand pictures.
+	maxGap = 4 << 20
 )
 
 // Error refuses a file. Its text is for users.
@@ -66,10 +70,22 @@ func Read(ctx context.Context, file io.Reader, into *List) (Contents, error) {
 // space is what may surround an address, with the byte order mark.
 const space = " \t\r\n\uFEFF"
 
-// bounded is a file that may neither be too long, nor have too long a token.
+// bounded is a file that may not be too long, nor have too long a token, nor go on for long without an address. A few
+// megabytes can unpack to gigabytes of filling.
 type bounded struct {
-	text           *bufio.Reader
-	read, tokenEnd int
+	text *bufio.Reader
+	// These are in bytes from the beginning.
+	read, tokenEnd, addressEnd int
+	entries                    int
+}
+
+// countEntry counts a line, or an address in XML.
+func (b *bounded) countEntry() error {
+	b.entries++
+	if b.entries > maxEntries {
+		return refuse("the file has more than %d lines or addresses", maxEntries)
+	}
+	return nil
 }
 
 func (b *bounded) check() error {
@@ -78,6 +94,9 @@ func (b *bounded) check() error {
 	}
 	if b.read-b.tokenEnd > maxToken {
 		return &Error{ErrUnknown}
+	}
+	if b.read-b.addressEnd > maxGap {
+		return refuse("the file goes on for more than %d MiB without an address", maxGap>>20)
 	}
 	return nil
 }
@@ -97,6 +116,9 @@ func readLines(ctx context.Context, source *bounded, into *List) error {
 	addresses := 0
 	for number := 1; lines.Scan() && ctx.Err() == nil; number++ {
 		source.tokenEnd = source.read
+		if err := source.countEntry(); err != nil {
+			return err
+		}
 		line := strings.Trim(lines.Text(), space)
 		if line == "" {
 			continue
@@ -109,6 +131,7 @@ func readLines(ctx context.Context, source *bounded, into *List) error {
 			return refuse("line %d is not an address", number)
 		}
 		addresses++
+		source.addressEnd = source.read
 		if err := into.Add(line); err != nil {
 			return err
 		}
@@ -141,6 +164,7 @@ const rootDepth, locDepth = 1, 3
 // document is the state of reading XML.
 type document struct {
 	Contents
+	source  *bounded
 	into    *List
 	depth   int
 	isIndex bool
@@ -153,7 +177,7 @@ func readXML(ctx context.Context, source *bounded, into *List) (Contents, error)
 	decoder.Strict = false // Many sitemaps have a bare & in their addresses.
 	// Addresses are ASCII or UTF-8, whatever the first line says.
 	decoder.CharsetReader = func(_ string, text io.Reader) (io.Reader, error) { return text, nil }
-	d := &document{into: into}
+	d := &document{source: source, into: into}
 	for ctx.Err() == nil {
 		token, err := decoder.RawToken()
 		source.tokenEnd = source.read
@@ -215,6 +239,10 @@ func (d *document) close() error {
 		return nil
 	}
 	d.inLoc = false
+	d.source.addressEnd = d.source.read
+	if err := d.source.countEntry(); err != nil {
+		return err
+	}
 	address := strings.Trim(string(d.loc), space)
 	if !d.isIndex {
 		return d.into.Add(address)

@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -156,6 +157,31 @@ func TestLineEnds(t *testing.T) {
 	for _, file := range []string{"/menu\r\n/tea\r\n", "/menu\r/tea\r", "/menu\r\r/tea"} {
 		if got, _, err := read(t, file); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %+v (%v), want %+v", file, got, err, want)
+		}
+	}
+}
+
+// endless repeats a text, and counts the bytes that are read of it.
+type endless struct {
+	text string
+	read int
+}
+
+func (e *endless) Read(into []byte) (int, error) {
+	for i := range into {
+		into[i] = e.text[(e.read+i)%len(e.text)]
+	}
+	e.read += len(into)
+	return len(into), nil
+}
+
+func TestBudgetFillingIsRefusedEarly(t *testing.T) {
+	t.Parallel()
+	for _, c := range [][2]string{{"", "\n"}, {"/a\n", " \r\n"}, {"", "/a\n"}, {"<urlset>", "<a/>"}, {"<urlset>", "<a>"}} {
+		filling := &endless{text: c[1]}
+		_, err := sitemap.Read(t.Context(), io.MultiReader(strings.NewReader(c[0]), filling), &sitemap.List{})
+		if !errors.As(err, new(*sitemap.Error)) || filling.read > 8<<20 {
+			t.Errorf("%q: %v after %d bytes", c, err, filling.read)
 		}
 	}
 }
