@@ -35,7 +35,7 @@ func (e *evaluation) describeScope(context.Context) error {
 	scope.Domain = place.Domain
 	scope.Partial = !reach.Contains(place)
 	scope.Space = place.Space
-	if place.Space != "" && !scope.Partial { // Only those who see a space learn its title.
+	if place.Space != "" && !scope.Partial && e.knowsSpace(place.Space) {
 		space, err := state.GetSpace(e.reader, place.Space)
 		if err != nil {
 			return err
@@ -45,6 +45,12 @@ func (e *evaluation) describeScope(context.Context) error {
 		}
 	}
 	return e.describeFilter()
+}
+
+// knowsSpace reports whether the results may have the title of a space. To see all that it has on a domain, which may
+// be nothing, is not enough. Those at a campaign's place choose its space and read its pages, so it counts for them too.
+func (e *evaluation) knowsSpace(name string) bool {
+	return e.request.Viewer.Grant.SeesSpace(name) && (e.saved == nil || auth.Viewing(e.saved.Reach).SeesSpace(name))
 }
 
 func (e *evaluation) isAboutOneLink() bool {
