@@ -16,7 +16,29 @@ func TestClusterWorkerFilters(t *testing.T) {
 	for _, name := range []string{"trap", "infinite-loop", "recursion", "deep-recursion", "route-to-script"} {
 		w.containFilter(name)
 	}
+	w.withholdImportedRules()
 	w.withholdFilter()
+}
+
+// withholdImportedRules has a token that is not an admin's import patterns, which puts them into the chain.
+func (w workerTrial) withholdImportedRules() {
+	var made struct{ Token string }
+	scopes := fields{"name": "importer", "scopes": []string{"links:write", "filters:push"}}
+	w.want(http.StatusCreated, w.call(http.MethodPost, "/v1/tokens", scopes, &made))
+	w.want(http.StatusOK, w.call(http.MethodPut, "/v1/domains/b.example", fields{}, nil))
+	admin := w.token
+	w.token = made.Token
+	for host, to := range map[string]string{"b.example": "theirs", domain: "ours"} {
+		file := source{"text/plain", "RewriteRule ^p/([0-9]+)$ https://" + to + ".example.org/$1 [R=301,L]\n"}
+		w.want(http.StatusOK, w.call(http.MethodPost, "/v1/imports?name=.htaccess&domain="+host, file, nil))
+	}
+	w.token = admin
+	w.link(fields{"slug": "after-imports"})
+	w.worker.await("/after-imports", redirected)
+	w.worker.await("/p/7", "301 https://ours.example.org/7")
+	if w.tap.hasSupplied("theirs.example.org") || !w.tap.hasSupplied("ours.example.org") {
+		w.t.Error("the worker must be sent the rules of its own domain, and no others")
+	}
 }
 
 // containFilter visits a link with a hostile module, which attacks when a crawler comes.

@@ -21,6 +21,8 @@ var clusterOperations = operationTable{
 	"raise_cluster_version": {
 		apply:     call((*statepb.Operation).GetRaiseClusterVersion, (*applier).raiseClusterVersion),
 		unaudited: true, // it writes its record itself
+
+		changesChain: true, // Edges learn more about filters from followedVersion on.
 	},
 	"put_member": {
 		apply:   call((*statepb.Operation).GetPutMember, (*applier).putMember),

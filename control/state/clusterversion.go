@@ -98,6 +98,8 @@ const (
 	workerVersion    = 8 // there are workers
 
 	DigestVersion = 9 // nodes keep a digest of their state, and compare it
+
+	followedVersion = 9 // rights hold for the links that one overrides or leads to; imported rules name their domain
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -108,6 +110,12 @@ func ClusterVersion(r raftstore.Reader) (uint32, error) {
 	in := &statepb.RaiseClusterVersion{Version: 1}
 	_, err := getPlain(r, clusterVersionKey, in)
 	return in.GetVersion(), err
+}
+
+// hasVersion reports whether the cluster version is at least a given one.
+func hasVersion(r raftstore.Reader, least uint32) (bool, error) {
+	version, err := ClusterVersion(r)
+	return version >= least, err
 }
 
 // raiseClusterVersion puts a version in force, which never falls.

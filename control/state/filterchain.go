@@ -238,7 +238,9 @@ func feedBinding(r raftstore.Reader, f *statepb.Filter) (*feedpb.Binding, error)
 			Share: canary.GetTrial().GetShare(), Edges: canary.GetTrial().GetEdges(),
 		}
 	}
-	return b, nil
+	var err error
+	b.OnlyDomain, err = onlyDomainOf(r, f)
+	return b, err
 }
 
 func chainBucket(r raftstore.Reader, number uint16, yield func(key, value []byte) bool) error {

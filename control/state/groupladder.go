@@ -23,7 +23,11 @@ func (a *applier) checkCycle(stored *statepb.Link) (*statepb.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	way := []string{stored.GetSlug()}
+	nameable, err := a.nameable()
+	if err != nil {
+		return nil, err
+	}
+	way, isShown := []string{stored.GetSlug()}, true
 	seen := map[uint64]bool{stored.GetId(): true} // the stored version of the link itself is being replaced
 	for next != "" {
 		if folds {
@@ -37,7 +41,12 @@ func (a *applier) checkCycle(stored *statepb.Link) (*statepb.Outcome, error) {
 			return nil, err // the next link is missing, or the cycle is another one
 		}
 		seen[step.GetId()] = true
-		way = append(way, step.GetSlug())
+		if isShown {
+			way = append(way, step.GetSlug())
+		}
+		if isShown && !isIn(nameable, step) {
+			way, isShown = append(way, "…"), false
+		}
 		next = step.GetLive().GetNext()
 	}
 	return nil, nil // no cycle

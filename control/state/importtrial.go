@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/access/auth"
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -13,6 +14,9 @@ import (
 // AddressTrial says what an import would refuse for where its links are or lead, and changes nothing. It keeps the
 // rows on which that may depend for later ones. The zero value is ready; it is not safe for concurrent use.
 type AddressTrial struct {
+	// Grant is that of who imports. Notes name only links that it shows.
+	Grant auth.Grant
+
 	draft   draft
 	applier applier
 	rows    uint64
@@ -21,6 +25,7 @@ type AddressTrial struct {
 // Try returns the field and the text of a row's note, "" if there is none. It then takes the row for imported.
 func (t *AddressTrial) Try(r raftstore.Reader, row *statepb.Link) (field, text string, err error) {
 	a := &t.applier
+	a.grant = t.Grant
 	if a.batch == nil {
 		t.draft.written = map[string][]byte{}
 		a.batch, a.chains.reader = &t.draft, &t.draft

@@ -76,9 +76,9 @@ func (a *applier) createLink(op *statepb.CreateLink) (*statepb.Outcome, error) {
 		return a.createLink(op)
 	}
 	if found {
-		out := refuseTaken(old)
+		out, err := a.refuseTakenSlug(old)
 		out.Revision, out.Link = feed.FromRevision(revision), old
-		return out, nil
+		return out, err
 	}
 	stored.Id = a.newID()
 	stored.CreatedAt, stored.UpdatedAt = a.command.GetTime(), a.command.GetTime()
@@ -178,6 +178,9 @@ func (a *applier) checkAddresses(stored, old *statepb.Link) (*statepb.Outcome, e
 		return out, err
 	}
 	if out, err := a.checkForms(stored); out != nil || err != nil {
+		return out, err
+	}
+	if out, err := a.checkOverrides(stored, old); out != nil || err != nil {
 		return out, err
 	}
 	return a.checkLoops(stored, old)

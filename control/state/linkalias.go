@@ -42,7 +42,21 @@ func (a *applier) checkSlug(stored *statepb.Link, slug string) (*statepb.Outcome
 	if err != nil || !found || existing.GetId() == stored.GetId() {
 		return nil, err
 	}
-	return refuseTaken(existing), nil
+	return a.refuseTakenSlug(existing)
+}
+
+// refuseTakenSlug is refuseTaken for the command's user, who learns whose alias a slug is only if they may see that
+// link.
+func (a *applier) refuseTakenSlug(existing *statepb.Link) (*statepb.Outcome, error) {
+	see, err := a.nameable()
+	if err != nil || see == nil || existing.GetAliasOf() == "" {
+		return refuseTaken(existing), err
+	}
+	_, owner, _, err := linkOf(a.batch, flatKey(existing.GetDomain(), existing.GetSlug()))
+	if owner == nil || !isIn(see, owner) {
+		return refuse(statepb.Refusal_REFUSAL_EXISTS, existing.GetSlug()), err
+	}
+	return refuseTaken(existing), err
 }
 
 // refuseTaken returns the refusal for a slug that a link has, in the trash, purged or neither,

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"suodi/control/access/auth"
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/safety"
 	"suodi/control/state/statepb"
@@ -51,6 +52,8 @@ type chainFinder struct {
 
 	// written is taken for stored, in place of the link with its id; nil: none is.
 	written *statepb.Link
+	// nameable has the links whose destinations a refusal may show.
+	nameable *auth.Reach
 	// spelled has the stored slugs by their folded form, for a domain that is about to fold case.
 	spelled map[string][]string
 }
@@ -155,6 +158,8 @@ type match struct {
 	link  *statepb.Link // nil: none does
 	below bool          // it answers paths below its slug, and is found as such
 	rest  string        // of the path
+	// isForMissingPages says that it answers only if the origin has no page at the address.
+	isForMissingPages bool
 }
 
 // find returns the link that answers an address.
@@ -199,11 +204,11 @@ func (f *chainFinder) findSlug(at address, d *chainDomain) (match, error) {
 	if !d.hasPrefixes {
 		return match{address: at}, nil
 	}
-	return f.findPrefix(at, slug, path)
+	return f.findPrefix(at, d, slug, path)
 }
 
 // findPrefix returns the link that answers a path below its slug.
-func (f *chainFinder) findPrefix(at address, slug link.Slug, path string) (match, error) {
+func (f *chainFinder) findPrefix(at address, d *chainDomain, slug link.Slug, path string) (match, error) {
 	for below := link.LinksBelow(make([]byte, 0, link.MaxSlug), []byte(slug)); below.Next(); {
 		stored, err := f.linkAt(at.domain, string(below.Slug))
 		if err != nil {
@@ -212,7 +217,7 @@ func (f *chainFinder) findPrefix(at address, slug link.Slug, path string) (match
 		if stored == nil || !below.Prefix && !stored.GetForwardPath() {
 			continue
 		}
-		found := match{address: at, link: stored, below: true}
+		found := match{address: at, link: stored, below: true, isForMissingPages: d.isSite && stored.GetIfMissing()}
 		if len(below.Rest) > 0 { // It is taken from the path, whose case is not folded.
 			segments := strings.Count(string(slug[:len(slug)-len(below.Rest)]), "/")
 			parts := strings.SplitN(path, "/", segments+1)
@@ -286,10 +291,16 @@ type LinkChain struct {
 }
 
 // LinkChains follows the destinations of links. It is valid as long as its reader.
-type LinkChains struct{ finder chainFinder }
+type LinkChains struct {
+	finder chainFinder
+	see    *auth.Reach
+}
 
-// NewLinkChains returns the chains of a view of the state.
-func NewLinkChains(r raftstore.Reader) *LinkChains { return &LinkChains{chainFinder{reader: r}} }
+// NewLinkChains returns the chains of a view of the state. Each ends at the first link that is not among those to see.
+func NewLinkChains(r raftstore.Reader, see *auth.Reach) *LinkChains {
+	// Without the links that are hidden, others would seem to answer in their place.
+	return &LinkChains{finder: chainFinder{reader: whole(r)}, see: see}
+}
 
 // Of returns the chain of a link; nil unless its destination is another link that redirects.
 func (c *LinkChains) Of(l *link.Link) (*LinkChain, error) {
@@ -309,7 +320,7 @@ func (c *LinkChains) of(stored *statepb.Link) (*LinkChain, error) {
 func (c *LinkChains) follow(step match) (*LinkChain, error) {
 	domain, chain := step.domain, &LinkChain{}
 	var way way
-	for c.finder.passes(step) && step.link.GetState() == uint32(link.StateActive) || len(way) == 0 {
+	for len(way) == 0 || c.goesThrough(step) {
 		if way.isRepeatedBy(step) || len(way) == maxChain {
 			chain.Loop = len(way) < maxChain
 			return chain, nil
@@ -336,9 +347,11 @@ func (c *LinkChains) follow(step match) (*LinkChain, error) {
 	return chain, nil
 }
 
+// goesThrough reports whether a chain is shown beyond a step.
+func (c *LinkChains) goesThrough(step match) bool {
+	return step.passes() && step.link.GetState() == uint32(link.StateActive) && isIn(c.see, step.link)
+}
+
 // passes reports whether a matched link is known to answer. One for all missing pages below its slug is not: it leads
 // to a page that exists.
-func (f *chainFinder) passes(m match) bool {
-	isForMissingPages := m.below && m.link.GetIfMissing() && f.domains[m.domain].isSite
-	return m.link != nil && !isForMissingPages
-}
+func (m match) passes() bool { return m.link != nil && !m.isForMissingPages }

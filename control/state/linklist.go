@@ -105,7 +105,7 @@ func scanLinks(r raftstore.Reader, prefix byte, q LinkQuery, add func(*statepb.L
 		from = lastFirst(prefix, q.After-1)
 	}
 	scanned, count := 0, 0
-	chains := NewLinkChains(r)
+	chains := NewLinkChains(r, auth.OnDomains(q.Within).Intersect(q.See))
 	var last uint64
 	for item, err := range r.Scan(from, end([]byte{prefix})) {
 		if err != nil {

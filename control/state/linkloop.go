@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"suodi/control/access/auth"
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 )
@@ -39,6 +40,16 @@ func (w way) String() string {
 	return strings.Join(shown, " → ")
 }
 
+// seenWithin returns a way up to the first link after its own that is not in a reach.
+func (w way) seenWithin(see *auth.Reach) way {
+	for i := 1; i < len(w); i++ {
+		if w[i].link.GetId() != w[0].link.GetId() && !isIn(see, w[i].link) {
+			return w[:i+1]
+		}
+	}
+	return w
+}
+
 // loopSearch follows all ways from a link.
 type loopSearch struct {
 	*chainFinder
@@ -70,10 +81,10 @@ func (s *loopSearch) from(step match) (*statepb.Outcome, error) {
 	s.passed++
 	switch {
 	case isLoop:
-		return refuse(statepb.Refusal_REFUSAL_LOOP, s.way.String()), nil
+		return refuse(statepb.Refusal_REFUSAL_LOOP, s.shownLoop()), nil
 	case s.passed > 1+maxChain:
 		const shown = 5
-		return refuse(statepb.Refusal_REFUSAL_LONG_CHAIN, s.way[:min(len(s.way), shown)].String()), nil
+		return refuse(statepb.Refusal_REFUSAL_LONG_CHAIN, s.way[:min(len(s.way), shown)].seenWithin(s.nameable).String()), nil
 	}
 	l := ToLink(step.link, link.Revision{})
 	targets := l.Targets()
@@ -90,6 +101,15 @@ func (s *loopSearch) from(step match) (*statepb.Outcome, error) {
 	return nil, nil
 }
 
+// shownLoop returns the way that has turned out to be a loop, as far as it may be shown.
+func (s *loopSearch) shownLoop() string {
+	seen := s.way.seenWithin(s.nameable)
+	if len(seen) < len(s.way) {
+		return seen.String() + " → …"
+	}
+	return seen.String()
+}
+
 // to goes on to a URL of a domain's link.
 func (s *loopSearch) to(domain, url string) (*statepb.Outcome, error) {
 	at, isOurs, err := s.addressOf(domain, url)
@@ -97,7 +117,7 @@ func (s *loopSearch) to(domain, url string) (*statepb.Outcome, error) {
 		return nil, err
 	}
 	next, err := s.find(at)
-	if err != nil || !s.passes(next) {
+	if err != nil || !next.passes() {
 		return nil, err
 	}
 	return s.from(next)
@@ -132,8 +152,12 @@ func leadAlike(stored, old *statepb.Link) bool {
 }
 
 // checkLoops refuses a link that would lead visitors in a circle; a nil outcome is no refusal.
-func (a *applier) checkLoops(stored, old *statepb.Link) (*statepb.Outcome, error) {
+func (a *applier) checkLoops(stored, old *statepb.Link) (_ *statepb.Outcome, err error) {
 	a.chains.reader = a.batch
+	a.chains.nameable, err = a.nameable()
+	if err != nil {
+		return nil, err
+	}
 	return a.chains.refuseWritten(stored, old)
 }
 
@@ -144,7 +168,11 @@ func (a *applier) checkFoldedLoops(domain string, spelled map[string][]string) (
 	if err != nil || version < PathsVersion {
 		return nil, err
 	}
-	finder := chainFinder{reader: a.batch, spelled: spelled}
+	nameable, err := a.nameable()
+	if err != nil {
+		return nil, err
+	}
+	finder := chainFinder{reader: a.batch, nameable: nameable, spelled: spelled}
 	d, err := finder.domain(domain)
 	if err != nil {
 		return nil, err
@@ -177,6 +205,9 @@ func AddressProblem(why statepb.Refusal, detail string) (field, text string) {
 	case statepb.Refusal_REFUSAL_FORMS_FULL:
 		return "slug", "would give " + detail + " more than 1,000 combinations of parameter names; " +
 			"leave out the parameters that do not decide where it leads"
+	case statepb.Refusal_REFUSAL_OVERRIDE:
+		return "slug", "would take the visitors of /" + detail + " from a link that you cannot change; " +
+			"choose another, or ask somebody who can"
 	case statepb.Refusal_REFUSAL_TWIN:
 		return "slug", "looks the same as the link " + detail + ", from which it differs only in the invisible U+FE0F; " +
 			"choose another, or change that link"

@@ -99,7 +99,7 @@ func TestChainsAreListed(t *testing.T) {
 	c.done(createLink(newLink("p?id=1", "https://example.org/")), createLink(newLink("p", "/p?id=1")))
 	c.done(createLink(newLink("direct", "/page")))
 	chainOfP := func() string {
-		chain, err := state.NewLinkChains(c).Of(c.link("p"))
+		chain, err := state.NewLinkChains(c, nil).Of(c.link("p"))
 		check(t, err)
 		return fmt.Sprint(chain)
 	}

@@ -91,6 +91,23 @@ func (s seen) only(all iter.Seq2[raftstore.Item, error]) iter.Seq2[raftstore.Ite
 	}
 }
 
+// isIn reports whether a stored link is in a reach.
+func isIn(reach *auth.Reach, l *statepb.Link) bool {
+	return reach.Has(l.GetDomain(), l.GetSpace(), l.GetCreatedBy())
+}
+
+// nameable returns the links that a refusal may tell the command's user about.
+func (a *applier) nameable() (*auth.Reach, error) {
+	if !a.grant.Limited() {
+		return nil, nil // all
+	}
+	isLimited, err := hasVersion(a.batch, followedVersion)
+	if err != nil || !isLimited {
+		return nil, err
+	}
+	return a.grant.Visible(), nil
+}
+
 // Reaches reports whether a link, also one in the trash, is in a reach; found is false when there is
 // none. The key may have any spelling of the slug.
 func Reaches(r raftstore.Reader, k link.Key, reach *auth.Reach) (is, found bool, err error) {

@@ -3,5 +3,6 @@
 // servers; package edge/worker/message has the protocol.
 //
 // A worker runs in somebody else's runtime, so all that it may learn is chosen here: settings.go leaves out the filters
-// that have secrets, and shard.go the links. Of the fleet's keys it gets only the one for splits.
+// that have secrets or are for other domains, and shard.go the links. Of the fleet's keys it gets only the one for
+// splits.
 package supply

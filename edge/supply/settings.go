@@ -106,6 +106,9 @@ func (m *settingsMaker) measureLists() {
 // addChain adds the filters that run on every visit, if the worker can have them all.
 func (m *settingsMaker) addChain(made *workerpb.Settings, chain *feedpb.Chain) bool {
 	for _, binding := range chain.GetBindings() {
+		if m.isForOthers(binding) {
+			continue
+		}
 		filter := m.filterOf(binding)
 		if filter == nil {
 			made.Chain = nil
@@ -114,6 +117,12 @@ func (m *settingsMaker) addChain(made *workerpb.Settings, chain *feedpb.Chain) b
 		made.Chain = append(made.Chain, filter)
 	}
 	return true
+}
+
+// isForOthers reports whether a filter acts only on a domain that is not the worker's.
+func (m *settingsMaker) isForOthers(binding *feedpb.Binding) bool {
+	only := binding.GetOnlyDomain()
+	return only != "" && !slices.Contains(m.asker.GetDomains(), only)
 }
 
 // addNamed adds the filters that domains and links may bind, and returns the names of those that it leaves out.
@@ -129,7 +138,7 @@ func (m *settingsMaker) addNamed(
 	withheld = map[string]bool{}
 	for _, binding := range chain.GetNamed() {
 		var filter *workerpb.Filter
-		if own, isBound := isOwn[binding.GetFilter()]; own || !isBound {
+		if own, isBound := isOwn[binding.GetFilter()]; (own || !isBound) && !m.isForOthers(binding) {
 			filter = m.filterOf(binding)
 		}
 		if filter == nil {

@@ -111,6 +111,9 @@ func fromRefusal(refused *state.RefusedError) *huma.ErrorModel {
 		statepb.Refusal_REFUSAL_FORMS_FULL, statepb.Refusal_REFUSAL_TWIN:
 		field, text := state.AddressProblem(refused.Refusal, name)
 		return FieldProblem(http.StatusUnprocessableEntity, field, "", text)
+	case statepb.Refusal_REFUSAL_OVERRIDE:
+		field, text := state.AddressProblem(refused.Refusal, name)
+		return FieldProblem(http.StatusConflict, field, name, text)
 	case statepb.Refusal_REFUSAL_EXISTS:
 		return FieldProblem(http.StatusConflict, "slug", name,
 			"is taken; choose another, or leave it out to have one generated")

@@ -103,7 +103,7 @@ func (s *Service) getLink(ctx context.Context, in *getLinkInput) (*LinkOutput, e
 		if hasQuota && endpoint.CallerOf(ctx).SeesClicks() {
 			body.VisitsLeft = &left
 		}
-		if err := body.showChain(state.NewLinkChains(r)); err != nil {
+		if err := body.showChain(chainsFor(ctx, r)); err != nil {
 			return err
 		}
 		return body.showDead(r, checker.View)
@@ -112,6 +112,11 @@ func (s *Service) getLink(ctx context.Context, in *getLinkInput) (*LinkOutput, e
 		return nil, err
 	}
 	return endpoint.Answer(endpoint.Found(l.Revision), body), nil
+}
+
+// chainsFor returns the chains of links as far as a request's caller may follow them.
+func chainsFor(ctx context.Context, r raftstore.Reader) *state.LinkChains {
+	return state.NewLinkChains(r, endpoint.CallerOf(ctx).Grant().Visible())
 }
 
 // LinkAt returns the link that a path names.

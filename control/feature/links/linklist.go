@@ -107,7 +107,7 @@ func (s *Service) readList(
 		if err != nil {
 			return err
 		}
-		list, err = showPage(source, page)
+		list, err = showPage(ctx, source, page)
 		if err != nil || !endpoint.CallerOf(ctx).SeesClicks() {
 			return err
 		}
@@ -116,7 +116,7 @@ func (s *Service) readList(
 	return list, err
 }
 
-func showPage(source listing.Source, page listing.Page) (linkList, error) {
+func showPage(ctx context.Context, source listing.Source, page listing.Page) (linkList, error) {
 	list := linkList{
 		Links:      make([]LinkBody, len(page.Links)),
 		NextCursor: page.NextCursor,
@@ -125,7 +125,7 @@ func showPage(source listing.Source, page listing.Page) (linkList, error) {
 		Preparing:  page.Preparing,
 		Indexed:    page.Indexed,
 	}
-	chains := state.NewLinkChains(source.Reader)
+	chains := chainsFor(ctx, source.Reader)
 	for i, l := range page.Links {
 		list.Links[i] = ShowLink(source.View, l)
 		if err := list.Links[i].showChain(chains); err != nil {

@@ -100,6 +100,7 @@ const (
 	Refusal_REFUSAL_LONG_CHAIN        Refusal = 511 // a link would lead through too many others; the detail has the first addresses
 	Refusal_REFUSAL_FORMS_FULL        Refusal = 512 // the domain's old addresses have too many combinations of parameters
 	Refusal_REFUSAL_TWIN              Refusal = 513 // a slug differs from another, which is the detail, only in variation selectors
+	Refusal_REFUSAL_OVERRIDE          Refusal = 514 // the slug in the detail would take visitors from a link that the user may not change
 	Refusal_REFUSAL_COLLISION         Refusal = 40  // slugs of the domain differ only by case
 	Refusal_REFUSAL_TOO_MANY_FILES    Refusal = 41  // of a domain
 	Refusal_REFUSAL_JOIN_SPENT        Refusal = 20  // another node has used the join token
@@ -151,6 +152,7 @@ var (
 		511: "REFUSAL_LONG_CHAIN",
 		512: "REFUSAL_FORMS_FULL",
 		513: "REFUSAL_TWIN",
+		514: "REFUSAL_OVERRIDE",
 		40:  "REFUSAL_COLLISION",
 		41:  "REFUSAL_TOO_MANY_FILES",
 		20:  "REFUSAL_JOIN_SPENT",
@@ -199,6 +201,7 @@ var (
 		"REFUSAL_LONG_CHAIN":        511,
 		"REFUSAL_FORMS_FULL":        512,
 		"REFUSAL_TWIN":              513,
+		"REFUSAL_OVERRIDE":          514,
 		"REFUSAL_COLLISION":         40,
 		"REFUSAL_TOO_MANY_FILES":    41,
 		"REFUSAL_JOIN_SPENT":        20,
@@ -21584,7 +21587,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\bConflict\x12\x18\n" +
 	"\x14CONFLICT_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rCONFLICT_SKIP\x10\x01\x12\x13\n" +
-	"\x0fCONFLICT_UPDATE\x10\x02*\xda\b\n" +
+	"\x0fCONFLICT_UPDATE\x10\x02*\xf1\b\n" +
 	"\aRefusal\x12\x17\n" +
 	"\x13REFUSAL_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eREFUSAL_EXISTS\x10\x01\x12\x15\n" +
@@ -21610,6 +21613,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x12REFUSAL_LONG_CHAIN\x10\xff\x03\x12\x17\n" +
 	"\x12REFUSAL_FORMS_FULL\x10\x80\x04\x12\x11\n" +
 	"\fREFUSAL_TWIN\x10\x81\x04\x12\x15\n" +
+	"\x10REFUSAL_OVERRIDE\x10\x82\x04\x12\x15\n" +
 	"\x11REFUSAL_COLLISION\x10(\x12\x1a\n" +
 	"\x16REFUSAL_TOO_MANY_FILES\x10)\x12\x16\n" +
 	"\x12REFUSAL_JOIN_SPENT\x10\x14\x12\x18\n" +

@@ -101,6 +101,7 @@ func (j *Jobs) Import(ctx context.Context, in Import) (*Job, error) {
 		return nil, err
 	}
 	defer j.local.remove(job)
+	job.tried.trial.Grant = in.Links.Grant
 	defer job.tried.forget()
 	m := &importRun{run: job, file: &countedFile{File: in.File, hash: sha256.New(), job: job}, conflict: in.Conflict, template: in.Template, tags: in.Tags}
 	var err error

@@ -5216,6 +5216,7 @@ type Binding struct {
 	Version       uint32                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`                         // 0: no version is active, and all visits pass
 	Canary        *BindingCanary         `protobuf:"bytes,5,opt,name=canary,proto3" json:"canary,omitempty"`                            // absent: none
 	FailClosed    bool                   `protobuf:"varint,6,opt,name=fail_closed,json=failClosed,proto3" json:"fail_closed,omitempty"` // if the module cannot be loaded, its visits are refused, else they pass
+	OnlyDomain    string                 `protobuf:"bytes,7,opt,name=only_domain,json=onlyDomain,proto3" json:"only_domain,omitempty"`  // it lets the visits of all other domains pass, as imported rules do; empty: not known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5290,6 +5291,13 @@ func (x *Binding) GetFailClosed() bool {
 		return x.FailClosed
 	}
 	return false
+}
+
+func (x *Binding) GetOnlyDomain() string {
+	if x != nil {
+		return x.OnlyDomain
+	}
+	return ""
 }
 
 // BindingCanary is a version that is tried on some visits instead of the
@@ -5991,7 +5999,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04none\x18\x03 \x03(\tR\x04none\"i\n" +
 	"\x05Chain\x122\n" +
 	"\bbindings\x18\x01 \x03(\v2\x16.suodi.feed.v1.BindingR\bbindings\x12,\n" +
-	"\x05named\x18\x02 \x03(\v2\x16.suodi.feed.v1.BindingR\x05named\"\xbe\x01\n" +
+	"\x05named\x18\x02 \x03(\v2\x16.suodi.feed.v1.BindingR\x05named\"\xdf\x01\n" +
 	"\aBinding\x12\x16\n" +
 	"\x06filter\x18\x01 \x01(\tR\x06filter\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x16\n" +
@@ -5999,7 +6007,9 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x124\n" +
 	"\x06canary\x18\x05 \x01(\v2\x1c.suodi.feed.v1.BindingCanaryR\x06canary\x12\x1f\n" +
 	"\vfail_closed\x18\x06 \x01(\bR\n" +
-	"failClosed\"i\n" +
+	"failClosed\x12\x1f\n" +
+	"\vonly_domain\x18\a \x01(\tR\n" +
+	"onlyDomain\"i\n" +
 	"\rBindingCanary\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
