@@ -222,7 +222,7 @@ func TestKitAsksForAddresses(t *testing.T) {
 		is(nil, "questions", 4)
 
 	use := `{"file":` + quoted(packed.get("file").(string)) + `,"answers":{"topics_4":"East, West, Old town"`
-	n.do("POST", "/v1/kit-uses", use+`}}`).problem(422, "address_1")
+	n.do("POST", "/v1/kit-uses", use+`,"address_1":""}}`).problem(422, "address_1") // as the console sends it
 	made := n.do(
 		"POST",
 		"/v1/kit-uses",
@@ -260,4 +260,18 @@ func TestKitRefused(t *testing.T) {
 	n.do("POST", "/v1/kit-uses", `{"kit":"benefits","answers":{"shop":"x","app":"WeChat"}}`).problem(422, "answers.site")
 	n.do("POST", "/v1/kit-uses", `{"kit":"benefits","answers":{"shop":"x","site":"x.example","app":"Fax"}}`).problem(422, "such as WhatsApp")
 	n.do("GET", "/v1/links", "").want(200).is(nil, "links", 0)
+}
+
+// A script that exports a template and uses it need not know the questions that the export adds.
+func TestKitKeepsWhatIsNotAnswered(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.create(`"slug":"menu","url":"https://one.example/menu?table=1"`).want(201)
+	n.do("POST", "/v1/live-codes", `{"slug":"club","slots":[{"name":"North 1","topic":"North"}],`+liveURL+`}`).want(201)
+	const export = `{"name":"tea","links":["go.example.com/menu","go.example.com/club"]}`
+	file := n.do("POST", "/v1/kits/export", export).want(200).get("file").(string)
+	n.do("POST", "/v1/kit-uses", `{"file":`+quote(file)+`}`).want(201).
+		is("https://one.example/menu?table=1", "links", 0, "url").is("North 1", "links", 1, "live", "slots", 0, "name")
+	n.do("POST", "/v1/kit-uses", `{"file":`+quote(file)+`,"answers":{"address_1":"two.example/card"}}`).want(201).
+		is("https://two.example/card", "links", 0, "url")
 }

@@ -2236,7 +2236,8 @@ type KitUse struct {
 }
 
 type KitUseInput struct {
-	// Answers to the kit's questions, by question name.
+	// Answers to the kit's questions, by question name. If one that an export has added
+	// (address_1, topics_1, …) is not mentioned, its example is used: the maker's own.
 	Answers map[string]string `json:"answers,omitempty"`
 	// Domain of the links; default: the default domain.
 	Domain *string `json:"domain,omitempty"`

@@ -57,6 +57,9 @@ func useKitCommand(c *command.Line) *cobra.Command {
 				}
 			}
 			made, got, err := command.Ask(cmd.Context(), c, (*client.Client).CreateKitUse, client.CreateKitUseRequest{Body: body})
+			if err == nil {
+				warnOfOriginals(c, body)
+			}
 			if err != nil || c.JSON {
 				return c.WriteUnless(err, got)
 			}
@@ -82,6 +85,23 @@ func useKitCommand(c *command.Line) *cobra.Command {
 	usage.Complete(cmd, "language", cobra.FixedCompletions([]string{"en", "zh"}, cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "domain", c.CompleteDomains)
 	return cmd
+}
+
+// warnOfOriginals names the addresses and branches of a template's maker that a use has kept.
+func warnOfOriginals(c *command.Line, use client.KitUseInput) {
+	if use.File == nil {
+		return
+	}
+	used, err := kit.Read([]byte(*use.File))
+	if err != nil { // The control plane has read it, and may be newer.
+		return
+	}
+	for _, q := range used.Questions {
+		if q.KeepsOriginal(use.Answers) {
+			c.Say("warning: kept the template's own %s; to replace it, add --answer %s=…",
+				output.Printable(q.Example), q.Name)
+		}
+	}
 }
 
 func undoKitCommand(c *command.Line) *cobra.Command {

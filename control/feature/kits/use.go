@@ -40,7 +40,7 @@ type kitUseInput struct {
 	Body struct {
 		Kit     string            `json:"kit,omitempty" doc:"Name of a kit that comes with Suodi. Use either this or file."`
 		File    string            `json:"file,omitempty" doc:"Content of a kit's file."`
-		Answers map[string]string `json:"answers,omitempty" doc:"Answers to the kit's questions, by question name."`
+		Answers map[string]string `json:"answers,omitempty" doc:"Answers to the kit's questions, by question name. If one that an export has added (address_1, topics_1, …) is not mentioned, its example is used: the maker's own."`
 		Domain  string            `json:"domain,omitempty" doc:"Domain of the links; default: the default domain."`
 		DryRun  bool              `json:"dry_run,omitempty" doc:"Return what would be created, with examples for missing answers, without creating anything."`
 	}

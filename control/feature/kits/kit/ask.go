@@ -28,6 +28,25 @@ var (
 		`(?:[a-zA-Z][a-zA-Z0-9+]*://|www\.)[!#-'*-;=?-~]*[\w/=]`)
 )
 
+// ownName matches the names of those questions.
+var ownName = regexp.MustCompile(`^(?:address|topics)_\d+$`)
+
+// KeepsOriginal reports whether a question is one that Pack has added, and some answers do not mention it. Then the
+// kit has what its maker had: scripts that export and use a template need not know these questions. A form, which sends
+// an empty answer, is told that it is missing.
+func (q *Question) KeepsOriginal(answers map[string]string) bool {
+	_, isMentioned := answers[q.Name]
+	return !isMentioned && q.Default == "" && q.Example != "" && ownName.MatchString(q.Name)
+}
+
+// answerIn returns the answer to a question, or what stands in for it; empty if there is neither.
+func (q *Question) answerIn(answers map[string]string) string {
+	if q.KeepsOriginal(answers) {
+		return q.Example
+	}
+	return cmp.Or(strings.TrimSpace(answers[q.Name]), q.Default)
+}
+
 // ownAddress is an address of the maker's, with the title of the first thing that has it.
 type ownAddress struct{ address, title string }
 

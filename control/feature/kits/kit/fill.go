@@ -64,7 +64,7 @@ func (f *filling) grow(field string, by int) error {
 func (k *Kit) Fill(answers map[string]string, at Place) (links, campaigns []map[string]any, err error) {
 	f := &filling{at: at, texts: map[string]string{}, numbers: map[string]int{}, lists: map[string][]string{}}
 	for _, q := range k.Questions {
-		if err := cmp.Or(checkText("questions."+q.Name, q.Ask), f.answer(&q, cmp.Or(strings.TrimSpace(answers[q.Name]), q.Default))); err != nil {
+		if err := cmp.Or(checkText("questions."+q.Name, q.Ask), f.answer(&q, q.answerIn(answers))); err != nil {
 			return nil, nil, err
 		}
 	}
