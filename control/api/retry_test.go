@@ -123,3 +123,30 @@ func TestMissingStaysMissing(t *testing.T) {
 	n.do("GET", "/v1/links/go.example.com/a", "").want(200).is("new", "title")
 	change("PATCH", "", `{"title":"again"}`, "another").want(200)
 }
+
+// A repeated push or promotion gets the first one's result, even if it would be refused by now.
+func TestRetryOfRiskyVersion(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	push := func(query string, headers ...string) *answer {
+		const rules = "name: shut\nrules:\n  - {when: 'true', then: deny}\n"
+		return n.do("POST", "/v1/filters/shut"+query, rules, append(headers, "Content-Type", "application/yaml")...)
+	}
+	if refused := push("?promote=all", "Idempotency-Key", "a").want(409); refused.header.Get("Suodi-Recorded") != "" {
+		t.Error("a refusal that was not stored is said to be")
+	}
+	push("?promote=all&confirm=shut", "Idempotency-Key", "a").want(201)
+	n.do("POST", "/v1/filters/shut/rollback", "").want(200)
+	push("?promote=all", "Idempotency-Key", "a").want(201)
+
+	const promote = "/v1/filters/shut/promote"
+	n.do("POST", promote+"?confirm=shut", `{"version":1}`, "Idempotency-Key", "b").want(200)
+	n.do("POST", "/v1/filters/shut/rollback", "").want(200)
+	n.do("POST", promote, `{"version":1}`, "Idempotency-Key", "b").want(200)
+
+	const link = `{"slug":"taken","url":"https://example.org/"}`
+	n.do("POST", "/v1/links", link).want(201)
+	if taken := n.do("POST", "/v1/links", link, "Idempotency-Key", "c").want(409); taken.header.Get("Suodi-Recorded") == "" {
+		t.Error("a refusal that was stored is not said to be")
+	}
+}

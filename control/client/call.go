@@ -106,6 +106,15 @@ func (r *Response) ETag() string { return r.Header.Get("ETag") }
 // by commas.
 func (r *Response) EdgesBehind() string { return r.Header.Get("Suodi-Edges-Behind") }
 
+// HasSameParams reports of a dry run for a link, a domain, a template or the chain that it would leave the parameters
+// of all filters as they are, secret ones included. Older control planes never say so.
+func (r *Response) HasSameParams() bool {
+	return r != nil && r.Header.Get("Suodi-Same-Params") == "true"
+}
+
+// isRecorded reports whether a refusal is stored under the request's idempotency key, so that it holds for all tries.
+func (r *Response) isRecorded() bool { return r != nil && r.Header.Get("Suodi-Recorded") == "true" }
+
 // HasWorkers reports of a change that waited for edges whether there are workers, which it did not wait for.
 func (r *Response) HasWorkers() bool { return r.Header.Get("Suodi-Workers") != "" }
 
@@ -157,7 +166,7 @@ func (c *Client) retry(ctx context.Context, call Call, try func(*http.Request) (
 		return nil, err
 	}
 	header := c.header(&call, body)
-	unknown := false // whether the request may have been carried out
+	var unanswered error // of the last try that may have been carried out
 	waits := backoff{config: &c.config, pause: c.config.Pause}
 	for first := true; ; first = false {
 		request, err := c.request(ctx, call, header, body)
@@ -166,14 +175,16 @@ func (c *Client) retry(ctx context.Context, call Call, try func(*http.Request) (
 		}
 		got, err := try(request)
 		lost := errors.Is(err, ErrLost) || got.fromGateway(err)
-		unknown = unknown || call.changes() && (lost || errors.Is(err, ErrOutcomeUnknown))
+		if call.changes() && !call.Change.DryRun && (lost || errors.Is(err, ErrOutcomeUnknown)) {
+			unanswered = err
+		}
 		unavailable := lost || got != nil && got.Status == http.StatusServiceUnavailable ||
 			!first && errors.Is(err, ErrNotRunning) // it may be restarting
 		after, found := got.retryAfter()
 		// After 429 nothing was done, whatever the method. The API omits Retry-After where it
 		// cannot know how long to wait, as when too many imports are running.
 		throttled := found && got.Status == http.StatusTooManyRequests
-		again := throttled || unavailable && !call.Once && (!call.NoKey || call.Repeatable || !unknown)
+		again := throttled || unavailable && !call.Once && (!call.NoKey || call.Repeatable || unanswered == nil)
 		wait, left := waits.next(after, throttled)
 		if again && left && body.rewind(ctx) && ctx.Err() == nil {
 			if throttled && c.config.Throttled != nil {
@@ -186,10 +197,7 @@ func (c *Client) retry(ctx context.Context, call Call, try func(*http.Request) (
 				err = ctx.Err()
 			}
 		}
-		if unknown && !settled(err, !call.NoKey) {
-			err = &UnknownOutcomeError{Err: err, IdempotencyKey: header.Get("Idempotency-Key")}
-		}
-		return got, err
+		return got, outcome(unanswered, got, err, header.Get("Idempotency-Key"))
 	}
 }
 

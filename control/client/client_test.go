@@ -203,7 +203,7 @@ func TestGivenUp(t *testing.T) {
 }
 
 // TestUnsettled checks that the outcome of a change whose answer was lost stays unknown until
-// the API has examined a repetition.
+// the API has stored the result of a repetition.
 func TestUnsettled(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -215,7 +215,11 @@ func TestUnsettled(t *testing.T) {
 		{"too many requests", answer(http.StatusTooManyRequests, `{"status":429}`), true},
 		{"only the proxy answers", proxy(http.StatusBadGateway), true},
 		{"another server answers", answer(http.StatusNotFound, ""), true},
-		{"it is refused", answer(http.StatusConflict, `{"status":409}`), false},
+		{"it is refused", answer(http.StatusConflict, `{"status":409}`), true},
+		{"it is refused for all tries", func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Suodi-Recorded", "true")
+			answer(http.StatusConflict, `{"status":409}`)(w, r)
+		}, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
@@ -225,6 +229,18 @@ func TestUnsettled(t *testing.T) {
 				t.Errorf("got %v", err)
 			}
 		})
+	}
+}
+
+// A refusal that has overtaken the first try must not tell anybody that nothing was changed.
+func TestOvertakingRefusal(t *testing.T) {
+	t.Parallel()
+	refusal := `{"type":"urn:suodi:problem:needs-confirmation","status":409,"detail":"Nothing was changed"}`
+	_, c := start(t, hangUp, answer(http.StatusConflict, refusal))
+	_, err := c.DeleteLink(t.Context(), client.DeleteLinkRequest{Domain: "s.example", Slug: "x"})
+	unknown, isUnknown := errors.AsType[*client.UnknownOutcomeError](err)
+	if !isUnknown || unknown.Refusal == nil || errors.As(err, new(*client.Problem)) {
+		t.Errorf("got %#v", err)
 	}
 }
 

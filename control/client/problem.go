@@ -114,6 +114,9 @@ func (p *Problem) Field(location string) *FieldError {
 // matches ErrOutcomeUnknown.
 type UnknownOutcomeError struct {
 	Err error
+	// Refusal is the answer to a repetition, if it says nothing about the earlier try that Err is from. It is not
+	// wrapped, so that nobody takes it for the outcome.
+	Refusal *Problem
 	// IdempotencyKey makes it safe to repeat the request; empty: check first whether the
 	// change was made.
 	IdempotencyKey string
@@ -121,24 +124,28 @@ type UnknownOutcomeError struct {
 
 func (e *UnknownOutcomeError) Error() string { return e.Err.Error() }
 
-// Unwrap returns the error of the last try.
+// Unwrap returns Err.
 func (e *UnknownOutcomeError) Unwrap() error { return e.Err }
 
 // Is reports whether target is ErrOutcomeUnknown.
 func (e *UnknownOutcomeError) Is(target error) bool { return target == ErrOutcomeUnknown }
 
-// settled reports whether the result of a repetition also tells the outcome of earlier
-// tries: the change was made, or the API examined the request and refused it. An answer
-// given before the request is examined, such as 401, does not. Nor does any refusal of a
-// request without an idempotency key: an earlier try may be the reason for it.
-func settled(err error, keyed bool) bool {
-	var p *Problem
-	switch {
-	case err == nil, errors.Is(err, ErrAnswerTooLong):
-		return true
-	case !keyed, !errors.As(err, &p):
-		return false
+// outcome returns the error of a request, given the answer and the error of its last try, and the error of an
+// earlier one that may have been carried out. Only success, or a refusal that is stored under the idempotency key, tells
+// what has become of that one. Any other refusal may have overtaken it, or be caused by it.
+func outcome(unanswered error, got *Response, err error, key string) error {
+	if unanswered == nil || err == nil || errors.Is(err, ErrAnswerTooLong) || got.isRecorded() {
+		return err
 	}
+	refusal, isRefused := errors.AsType[*Problem](err)
+	if isRefused && key != "" && refusal.isAboutContent() {
+		return &UnknownOutcomeError{Err: unanswered, Refusal: refusal, IdempotencyKey: key}
+	}
+	return &UnknownOutcomeError{Err: err, IdempotencyKey: key}
+}
+
+// isAboutContent reports whether a request was refused for what it asks, not for who sent it or when.
+func (p *Problem) isAboutContent() bool {
 	switch p.Status {
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusRequestTimeout, http.StatusTooManyRequests:
 		return false

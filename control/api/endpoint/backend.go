@@ -75,6 +75,7 @@ func (g guardedBackend) ProposeOn(
 	if err == nil || errors.Is(err, raftstore.ErrOutcomeUnknown) {
 		c.noteChange()
 	}
+	c.noteRecorded(err == nil && command.GetIdempotency() != nil)
 	return result, err
 }
 
@@ -87,9 +88,15 @@ func (g guardedBackend) dryRun(ctx context.Context, command *statepb.Command) (r
 		if err == nil && state.RequiredVersion(command) > version {
 			return fmt.Errorf("%w: run `suodi cluster finalize` first", cluster.ErrNotFinalized)
 		}
-		if err == nil {
-			result, err = state.DryRun(r, command)
+		if err != nil {
+			return err
 		}
+		areSame, err := state.KeepsParams(r, command)
+		if err != nil {
+			return err
+		}
+		CallerOf(ctx).noteSameParams(areSame)
+		result, err = state.DryRun(r, command)
 		return err
 	})
 	if err != nil {

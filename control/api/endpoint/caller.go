@@ -32,9 +32,11 @@ type Caller struct {
 	chinese   bool
 	browser   bool
 	dryRun    bool
-	// All copies of a request's caller share these two. They are nil in work that no request has asked for.
-	changed *atomic.Bool
-	secret  *atomic.Bool
+	// All copies of a request's caller share these. They are nil in work that no request has asked for.
+	changed  *atomic.Bool
+	secret   *atomic.Bool
+	recorded *atomic.Bool
+	same     *atomic.Bool
 }
 
 type callerKey struct{}
@@ -63,6 +65,7 @@ func NewCaller(r *http.Request, peer, address netip.Addr) Caller {
 		changed: &atomic.Bool{},
 		secret:  &atomic.Bool{},
 	}
+	c.recorded, c.same = &atomic.Bool{}, &atomic.Bool{}
 	if !requestID.MatchString(c.request) {
 		c.request = rand.Text()
 	}
@@ -122,6 +125,20 @@ func (c Caller) noteChange() {
 }
 
 func (c Caller) mayHaveChanged() bool { return c.changed != nil && c.changed.Load() }
+
+// noteRecorded records whether the state has a result for the request's latest command under its idempotency key.
+func (c Caller) noteRecorded(is bool) {
+	if c.recorded != nil {
+		c.recorded.Store(is)
+	}
+}
+
+// noteSameParams records whether a dry run would leave the parameters of filters as they are.
+func (c Caller) noteSameParams(are bool) {
+	if c.same != nil {
+		c.same.Store(are)
+	}
+}
 
 // Actor returns the id of the user, or of the service's token, that sent a request.
 func Actor(ctx context.Context) string { return CallerOf(ctx).id }

@@ -31,6 +31,32 @@ func MarkOutcomeUnknown(ctx huma.Context, _ string, v any) (any, error) {
 	return &marked, nil
 }
 
+// Headers of problems, whose value is true.
+const (
+	// RecordedHeader marks a refusal that is stored under the request's idempotency key, so that it is the outcome of
+	// every attempt. After any other, an earlier attempt may still make the change.
+	RecordedHeader = "Suodi-Recorded"
+	// SameParamsHeader marks a dry run that would leave the parameters of filters as they are. It is the only way to
+	// learn that of secret ones, and open only to those who could overwrite them.
+	SameParamsHeader = "Suodi-Same-Params"
+)
+
+// MarkRefusal gives a problem the headers that say more about its request.
+func MarkRefusal(ctx huma.Context, _ string, v any) (any, error) {
+	model, isProblem := v.(*huma.ErrorModel)
+	c := CallerOf(ctx.Context())
+	if !isProblem || model.Status >= http.StatusInternalServerError || c.recorded == nil {
+		return v, nil
+	}
+	if c.recorded.Load() {
+		ctx.SetHeader(RecordedHeader, "true")
+	}
+	if model.Type == DryRun && c.same.Load() {
+		ctx.SetHeader(SameParamsHeader, "true")
+	}
+	return v, nil
+}
+
 // wayOut says what to do when it is not known whether a request made its change.
 func wayOut(ctx huma.Context) string {
 	switch {

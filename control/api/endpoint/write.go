@@ -107,6 +107,7 @@ func (s *Core) CachedResult(
 	if err != nil {
 		return nil, err
 	}
+	CallerOf(ctx).noteRecorded(result != nil)
 	if isOfAnotherRequest(result) {
 		return nil, &state.RefusedError{Refusal: statepb.Refusal_REFUSAL_KEY_REUSED}
 	}

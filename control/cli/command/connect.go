@@ -182,7 +182,7 @@ func (s *Session) explainUnknownOutcome(u *client.UnknownOutcomeError) error {
 	switch {
 	case errors.Is(u, context.Canceled):
 		why = "interrupted"
-	case errors.As(u, &p):
+	case errors.As(u, &p), u.Refusal != nil:
 		why = fmt.Sprintf("the control plane at %s did not confirm the change", s.URL())
 	}
 	next := "check before you try again"

@@ -122,13 +122,13 @@ func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterO
 		return nil, err
 	}
 	in.Confirm = cmp.Or(fields.Confirm, in.Confirm)
-	if err := s.checkStored(ctx, candidate, canary, in.Confirm); err != nil {
-		return nil, err
-	}
 	check := s.Guard.For(in.GuardInput)
 	request := endpoint.NewRequest(in.WriteInput, http.StatusOK,
 		"POST /v1/filters", in.Name, "promote", in.IfMatch, string(sent))
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
+		if err := s.checkStored(ctx, candidate, canary, in.Confirm); err != nil {
+			return nil, err
+		}
 		promote := &statepb.PromoteFilter{
 			Name: in.Name, Expected: expected, Canary: canary, Version: uint32(fields.Version),
 		}

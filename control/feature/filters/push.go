@@ -95,15 +95,15 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 		forecast = s.stage.StartForecast(ctx, candidate)
 		defer forecast.Stop()
 	}
-	if in.needsImpactCheck() {
-		if err := s.stage.CheckImpact(ctx, candidate, awaitForecast(ctx, forecast)); err != nil {
-			return nil, err
-		}
-	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
 		fmt.Sprint(in.percent()), in.Chain, in.IfMatch, string(in.RawBody))
 	check := s.Guard.For(in.GuardInput)
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
+		if in.needsImpactCheck() { // Not before: a repeated request must get the result of the first.
+			if err := s.stage.CheckImpact(ctx, candidate, awaitForecast(ctx, forecast)); err != nil {
+				return nil, err
+			}
+		}
 		stage, err := s.stageOperation(ctx, in, candidate, expected)
 		if err == nil && stage.GetPromote() {
 			err = s.assessVersion(ctx, check, candidate, rehearsedPush(stage, candidate))

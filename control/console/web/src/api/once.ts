@@ -52,6 +52,22 @@ interface Unanswered {
 /** By method, URL, If-Match and body. */
 const unanswered = new Map<string, Unanswered>();
 const asked = new WeakMap<Request, string>();
+/** Requests that repeat an unanswered one. */
+const repetitions = new WeakSet<Request>();
+
+/** Whether a response says that nothing was changed, although an earlier request with its key may still change it. */
+async function overtakes(request: Request, response: Response): Promise<boolean> {
+	if (!repetitions.has(request) || response.status !== 409 || response.headers.has('Suodi-Recorded')) {
+		return false;
+	}
+	return (await response.clone().text()).includes('urn:suodi:problem:needs-confirmation');
+}
+
+const unknownOutcome = (): Response =>
+	new Response(JSON.stringify({ type: 'urn:suodi:problem:outcome-unknown', status: 503 }), {
+		status: 503,
+		headers: { 'Content-Type': 'application/problem+json' },
+	});
 
 export const once: Middleware = {
 	async onRequest({ request }) {
@@ -68,15 +84,18 @@ export const once: Middleware = {
 		request.headers.set(header, now.key);
 		unanswered.set(what, now);
 		asked.set(request, what);
+		if (now === first) {
+			repetitions.add(request);
+		}
 	},
-	onResponse({ request, response }) {
+	async onResponse({ request, response }) {
 		const what = asked.get(request);
 		if (what === undefined || response.status >= 500) {
 			return;
 		}
 		unanswered.delete(what);
 		if (!response.ok) {
-			return;
+			return (await overtakes(request, response)) ? unknownOutcome() : undefined;
 		}
 		const change = changeOf(request);
 		for (const [other, { change: earlier }] of unanswered) {
