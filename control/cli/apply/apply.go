@@ -205,6 +205,9 @@ func (a *applying) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if err := a.dropSameSecrets(ctx); err != nil {
+		return err
+	}
 	if err := a.checkRules(ctx); err != nil {
 		return err
 	}
@@ -214,7 +217,7 @@ func (a *applying) run(ctx context.Context) (err error) {
 	if err := mistakes(a.mistakes); err != nil {
 		return err
 	}
-	if err := a.show(); err != nil {
+	if err := a.show(ctx); err != nil {
 		return err
 	}
 	if !a.dry {
@@ -255,12 +258,13 @@ func (a *applying) readOwned(ctx context.Context) error {
 }
 
 // show prints the planned changes.
-func (a *applying) show() error {
+func (a *applying) show(ctx context.Context) error {
+	changes := a.shownChanges(ctx)
 	if a.JSON {
-		return a.WriteJSON(map[string]any{"owner": a.owner, "dry_run": a.dry, "declared": len(a.things), "left": append([]string{}, a.left...), "changes": append([]*change{}, a.changes...)})
+		return a.WriteJSON(map[string]any{"owner": a.owner, "dry_run": a.dry, "declared": len(a.things), "left": append([]string{}, a.left...), "changes": changes})
 	}
 	sign := map[string]string{creation: "+", restoration: "+", alteration: "~", removal: "-"}
-	for _, c := range a.changes {
+	for _, c := range changes {
 		line := sign[c.Action] + " " + output.Printable(c.Thing)
 		switch d := c.declared; {
 		case c.Action == restoration:

@@ -25,6 +25,7 @@ type change struct {
 	declared *declared
 	etag     string
 	is       map[string]any // as the API has it; of the chain: the request's body
+	order    []string       // of the chain: its filters so far
 	wrong    error          // why it cannot be made
 	adopts   bool           // the thing belongs to no declaration yet
 }

@@ -59,7 +59,7 @@ func (a *applying) compareChain(ctx context.Context) error {
 	if err != nil {
 		return a.Explain(err)
 	}
-	c := &change{Action: alteration, Thing: "chain", etag: got.ETag()}
+	c := &change{Action: alteration, Thing: "chain", etag: got.ETag(), order: is.Filters}
 	wanted := a.chain.order(is.Filters, func(name string) bool { return gone[name] })
 	if !slices.Equal(wanted, is.Filters) {
 		c.Fields = append(c.Fields, difference{Field: "filters", Is: is.Filters, Wanted: wanted})
@@ -70,7 +70,7 @@ func (a *applying) compareChain(ctx context.Context) error {
 		for _, one := range a.chain.places {
 			if one.Params != nil && !equal(one.Params, is.Params[one.Name]) {
 				params[one.Name] = one.Params
-				c.Fields = append(c.Fields, difference{Field: "params." + one.Name, Is: is.Params[one.Name], Wanted: one.Params})
+				c.Fields = append(c.Fields, difference{Field: chainParams + one.Name, Is: is.Params[one.Name], Wanted: one.Params})
 			}
 		}
 	}

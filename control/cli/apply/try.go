@@ -30,8 +30,8 @@ func (a *applying) try(ctx context.Context) error {
 	if len(a.changes)+len(a.adopted) == 0 {
 		return nil
 	}
-	if _, err := a.Session.Do(ctx, client.Call{Method: http.MethodGet, Path: "/openapi.json"}, &a.api); err != nil {
-		return a.Explain(err)
+	if err := a.readAPI(ctx); err != nil {
+		return err
 	}
 	a.trying = true
 	defer func() { a.trying = false }()
@@ -67,6 +67,12 @@ func (a *applying) try(ctx context.Context) error {
 	}
 	a.mistakes = append(a.mistakes, slices.DeleteFunc(found, func(err error) bool { return err == nil })...)
 	return err
+}
+
+// readAPI reads what the control plane knows.
+func (a *applying) readAPI(ctx context.Context) error {
+	_, err := a.Session.Do(ctx, client.Call{Method: http.MethodGet, Path: "/openapi.json"}, &a.api)
+	return a.Explain(err)
 }
 
 // asOwnerOf returns who may try a change. What is to be adopted cannot be changed in the declaration's name yet.
