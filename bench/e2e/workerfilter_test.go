@@ -26,13 +26,15 @@ func (w workerTrial) withholdImportedRules() {
 	scopes := fields{"name": "importer", "scopes": []string{"links:write", "filters:push"}}
 	w.want(http.StatusCreated, w.call(http.MethodPost, "/v1/tokens", scopes, &made))
 	w.want(http.StatusOK, w.call(http.MethodPut, "/v1/domains/b.example", fields{}, nil))
-	admin := w.token
-	w.token = made.Token
+	env := []string{"SUODI_ADDR=" + w.api, "SUODI_TOKEN=" + made.Token}
+	file := filepath.Join(w.t.TempDir(), ".htaccess")
 	for host, to := range map[string]string{"b.example": "theirs", domain: "ours"} {
-		file := source{"text/plain", "RewriteRule ^p/([0-9]+)$ https://" + to + ".example.org/$1 [R=301,L]\n"}
-		w.want(http.StatusOK, w.call(http.MethodPost, "/v1/imports?name=.htaccess&domain="+host, file, nil))
+		rule := "RewriteRule ^p/([0-9]+)$ https://" + to + ".example.org/$1 [R=301,L]\n"
+		must(w.t, os.WriteFile(file, []byte(rule), 0o600))
+		if failure := launchTool(w.t, env, plainProgram(w.t, "suodi"), "import", file, "--domain", host); failure != "" {
+			w.t.Fatal(failure)
+		}
 	}
-	w.token = admin
 	w.link(fields{"slug": "after-imports"})
 	w.worker.await("/after-imports", redirected)
 	w.worker.await("/p/7", "301 https://ours.example.org/7")
