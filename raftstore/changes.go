@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"iter"
@@ -16,12 +17,12 @@ func (s *Store) Changes(after uint64) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		last := s.Applied()
 		for i := after + 1; i <= last; i++ {
-			if err := s.Err(); err != nil {
+			if err := cmp.Or(s.Err(), s.Distrusted()); err != nil {
 				yield(Entry{}, err)
 				return
 			}
 			var log raft.Log
-			if err := s.log.GetLog(i, &log); errors.Is(err, raft.ErrLogNotFound) {
+			if err := s.log.readOrSkip(i, &log); errors.Is(err, raft.ErrLogNotFound) {
 				yield(Entry{}, fmt.Errorf("%w: the log no longer contains entry %d", ErrGap, i))
 				return
 			} else if err != nil {
@@ -61,11 +62,11 @@ func restoreChanges(to *raftboltdb.BoltStore, at position, changes iter.Seq2[Ent
 		}
 		next, term, logs = next+1, max(term, entry.Term), append(logs, log)
 		if len(logs) == changesAtOnce {
-			if err := to.StoreLogs(logs); err != nil {
+			if err := storeEntries(to, logs); err != nil {
 				return term, err
 			}
 			logs = logs[:0]
 		}
 	}
-	return term, to.StoreLogs(logs)
+	return term, storeEntries(to, logs)
 }

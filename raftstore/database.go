@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 )
@@ -133,6 +134,8 @@ type database struct {
 	keyFilters keyFilters // used by the goroutine that applies entries
 	firstKeys  firstKeys  // the same
 
+	readerOptions sstable.ReaderOptions // for its tables
+
 	mu       sync.Mutex
 	refs     int
 	obsolete bool // remove the folder when closed
@@ -186,10 +189,13 @@ func (ds *databases) open(dir string, create bool) (*database, error) {
 		FormatMajorVersion: pebbleFormat,
 		FS:                 disk,
 		Logger:             ds.logger,
-		EventListener: &pebble.EventListener{BackgroundError: func(err error) {
-			disk.failed(err)
-			ds.logger.background(err)
-		}},
+		EventListener: &pebble.EventListener{
+			BackgroundError: func(err error) {
+				disk.failed(err)
+				ds.logger.background(err)
+			},
+			DataCorruption: ds.logger.damaged,
+		},
 		MaxManifestFileSize:         maxManifest,
 		MemTableSize:                ds.memTableSize,
 		MemTableStopWritesThreshold: 4,
@@ -201,18 +207,19 @@ func (ds *databases) open(dir string, create bool) (*database, error) {
 		options.Levels[i].BlockSize = blockSize
 	}
 	options.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionGood })
+	options.EnsureDefaults()
 	db, err := pebble.Open(dir, options)
 	if err != nil {
-		return nil, fmt.Errorf("open state %s: %w", dir, err)
+		return nil, fmt.Errorf("open state: %w", stateDamage(dir, err))
 	}
-	d := &database{dir: dir, pebble: db, disk: disk, refs: 1}
+	d := &database{dir: dir, pebble: db, disk: disk, readerOptions: options.MakeReaderOptions(), refs: 1}
 	if create {
 		err = db.Set(keyFormat, binary.LittleEndian.AppendUint32(nil, stateFormat), pebble.NoSync)
 		if err == nil {
 			err = d.flush()
 		}
 	} else {
-		err = checkFormat(db)
+		err = checkFormat(db, dir)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open state %s: %w", dir, err), d.release())
@@ -220,13 +227,13 @@ func (ds *databases) open(dir string, create bool) (*database, error) {
 	return d, nil
 }
 
-func checkFormat(r pebble.Reader) error {
+func checkFormat(r pebble.Reader, dir string) error {
 	b, ok, err := get(r, keyFormat)
 	switch {
 	case err != nil:
-		return err
+		return stateDamage(dir, err)
 	case !ok || len(b) != 4:
-		return fmt.Errorf("%w: the format record is missing", ErrCorrupt)
+		return &DamageError{Path: dir, Err: errors.New("the format record is missing")}
 	case binary.LittleEndian.Uint32(b) != stateFormat:
 		return fmt.Errorf("the state has format %d, but this program supports %d", binary.LittleEndian.Uint32(b), stateFormat)
 	}
@@ -313,7 +320,7 @@ func (ds *databases) readCurrent() (string, error) {
 	name, ok := strings.CutPrefix(string(b), currentHeader)
 	name, ended := strings.CutSuffix(name, "\n")
 	if !ok || !ended || !strings.HasPrefix(name, "db-") || strings.ContainsAny(name, "/\\\n") {
-		return "", fmt.Errorf("%w: %s does not name a database", ErrCorrupt, path)
+		return "", &DamageError{Path: path, Err: errors.New("it does not name a database")}
 	}
 	return name, nil
 }

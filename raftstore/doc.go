@@ -53,6 +53,11 @@
 //	              log counts, later ones do nothing
 //	    epoch:    the same; counts when its epoch is higher. Recover writes it
 //
+// The Extensions of every entry, of whichever type; empty if an older program wrote it:
+//
+//	u8  format, 1
+//	u32 CRC-32C of u64 index, u64 term, u8 type and the data
+//
 // # Watermark
 //
 // In the stable store of raft.db, beside the library's own keys:

@@ -7,9 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"reflect"
 
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 )
 
@@ -83,15 +81,6 @@ func (s *Store) awaitCommitAfter(ctx context.Context, index uint64) error {
 		}
 	}
 	return nil
-}
-
-// boltOf returns the database of a store, which has no method for that.
-func boltOf(store *raftboltdb.BoltStore) (*bbolt.DB, error) {
-	field := reflect.ValueOf(store).Elem().FieldByName("conn")
-	if !field.IsValid() || field.Type() != reflect.TypeFor[*bbolt.DB]() {
-		return nil, errors.New("this version of raft-boltdb keeps its database elsewhere")
-	}
-	return (*bbolt.DB)(field.UnsafePointer()), nil
 }
 
 // zeroFreePages overwrites the pages of raft.db that are not in use: bbolt leaves them as they were.

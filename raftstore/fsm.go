@@ -62,6 +62,7 @@ type fsm struct {
 	pending      int64      // bytes applied since the last snapshot
 	sameInstalls int        // installations in a row …
 	lastInstall  uint64     // … of this index
+	appointments []*appointment
 }
 
 var _ raft.ConfigurationStore = (*fsm)(nil)
@@ -78,6 +79,7 @@ func (f *fsm) adopt(db *database) error {
 	}
 	f.mu.Lock()
 	f.at, f.settled = at, settled
+	f.keepAppointments()
 	f.mu.Unlock()
 	f.store.progress.update(func(p *progress) {
 		p.state, p.settled = at, settled.Index
@@ -197,6 +199,7 @@ func (f *fsm) commit(pb *pebble.Batch, next state) error {
 		return err
 	}
 	f.at, f.settled = next, position{next.Index, next.Term}
+	f.keepAppointments()
 	f.store.progress.update(func(p *progress) {
 		p.state, p.settled = next, max(p.settled, next.Index)
 	})
@@ -216,7 +219,7 @@ func (f *fsm) StoreConfiguration(index uint64, c raft.Configuration) {
 	}
 	err := func() error {
 		var entry raft.Log
-		if err := f.store.log.GetLog(index, &entry); err != nil {
+		if err := f.store.log.read(index, &entry); err != nil {
 			return err
 		}
 		pb := f.store.databases.current.pebble.NewBatch()

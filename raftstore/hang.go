@@ -75,17 +75,24 @@ func (s *Store) hangError(h hang) error {
 	return fmt.Errorf("%w: a write to %s has not ended after %s", ErrHung, s.config.Dir, time.Since(h.since).Round(time.Second))
 }
 
-// watchWrites notices when the disk hangs and when it responds again, until the store is closed.
+func (s *Store) tickLength() time.Duration {
+	return max(s.config.HangTimeout/hangTicks, time.Millisecond)
+}
+
+// watchWrites notices when the disk is slow or hangs, and when it responds again, until the store is closed.
 func (s *Store) watchWrites() {
-	ticker := time.NewTicker(max(s.config.HangTimeout/hangTicks, time.Millisecond))
+	ticker := time.NewTicker(s.tickLength())
 	defer ticker.Stop()
+	var recent slowness
 	for {
 		select {
 		case <-ticker.C:
 		case <-s.closed:
 			return
 		}
-		hangs := s.writes.tick() > hangTicks
+		age := s.writes.tick()
+		s.setSlow(recent.tick(age))
+		hangs := age > hangTicks
 		since := s.hang.load().since
 		switch {
 		case hangs && since.IsZero():

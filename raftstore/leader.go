@@ -69,7 +69,12 @@ func (s *Store) watchLeadership(changes <-chan raft.Observation) {
 	defer s.owned.Done()
 	resign := func() {}
 	defer func() { resign() }()
+	counted := uint64(0) // the last term whose election was counted
 	for {
+		if id, _, _ := s.Leader(); id != "" && s.raft.CurrentTerm() > counted {
+			counted = s.raft.CurrentTerm()
+			s.metrics.elections.Inc()
+		}
 		select {
 		case <-changes:
 			s.leadership.update(func(*leadership) {})

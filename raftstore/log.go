@@ -3,70 +3,12 @@ package raftstore
 import (
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
-	"go.etcd.io/bbolt"
 )
-
-// lockTimeout is how long Open waits for another process to release raft.db.
-const lockTimeout = time.Second
-
-// openBolt opens or makes raft.db, whose lock is the lock of the directory.
-func openBolt(path string) (*raftboltdb.BoltStore, error) {
-	if err := checkBolt(path); err != nil {
-		return nil, err
-	}
-	bolt, err := raftboltdb.New(raftboltdb.Options{
-		Path: path,
-		BoltOptions: &bbolt.Options{
-			Timeout:        lockTimeout,
-			NoFreelistSync: true, // or every commit writes the whole free list
-			FreelistType:   bbolt.FreelistMapType,
-		},
-	})
-	return bolt, boltError(path, err)
-}
-
-// checkBolt checks raft.db before it is used: bbolt maps the file, so reading
-// beyond the end of a truncated one would kill the process.
-func checkBolt(path string) error {
-	info, err := os.Stat(path)
-	if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{Timeout: lockTimeout, ReadOnly: true})
-	if err != nil {
-		return boltError(path, err)
-	}
-	err = db.View(func(tx *bbolt.Tx) error {
-		if tx.Size() > info.Size() {
-			return fmt.Errorf("%w: %s is truncated: %d of %d bytes", ErrCorrupt, path, info.Size(), tx.Size())
-		}
-		return nil
-	})
-	return errors.Join(err, db.Close())
-}
-
-func boltError(path string, err error) error {
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, bbolt.ErrTimeout):
-		return fmt.Errorf("%w: another process is using %s", ErrLocked, path)
-	case errors.Is(err, bbolt.ErrInvalid), errors.Is(err, bbolt.ErrVersionMismatch), errors.Is(err, bbolt.ErrChecksum):
-		return fmt.Errorf("%w: %s: %w", ErrCorrupt, path, err)
-	default:
-		return fmt.Errorf("open %s: %w", path, err)
-	}
-}
 
 // logCacheSlots bounds the number of entries kept in memory; a power of two.
 const logCacheSlots = 4096
@@ -81,6 +23,9 @@ type logStore struct {
 	step    func(name string) error // Config.Step
 	halt    func(error)             // stops the store for good
 	closing <-chan struct{}         // closed when the store stops
+	running func() bool             // the Raft library has been started
+	// canSkip reports whether the node can do without a damaged entry.
+	canSkip func(index uint64, damage error) bool
 	// cut is set while the newest entries are deleted and their replacements not yet
 	// stored.
 	cut atomic.Bool
@@ -99,19 +44,22 @@ type logStore struct {
 	bytes     int64                    // of the cached entries
 }
 
-func (l *logStore) FirstIndex() (uint64, error) {
+func (l *logStore) FirstIndex() (uint64, error) { return l.readIndex(l.bolt.FirstIndex) }
+
+func (l *logStore) LastIndex() (uint64, error) { return l.readIndex(l.bolt.LastIndex) }
+
+func (l *logStore) readIndex(read func() (uint64, error)) (index uint64, err error) {
 	l.reading.RLock()
 	defer l.reading.RUnlock()
-	return l.bolt.FirstIndex()
+	err = guardBolt(l.bolt, func() error {
+		index, err = read()
+		return err
+	})
+	return index, err
 }
 
-func (l *logStore) LastIndex() (uint64, error) {
-	l.reading.RLock()
-	defer l.reading.RUnlock()
-	return l.bolt.LastIndex()
-}
-
-func (l *logStore) GetLog(index uint64, entry *raft.Log) error {
+// read returns an entry from the cache or, with its checksum verified, from the file.
+func (l *logStore) read(index uint64, entry *raft.Log) error {
 	l.mu.RLock()
 	if index >= l.low && index < l.next {
 		*entry = *l.slots[index%logCacheSlots]
@@ -121,7 +69,7 @@ func (l *logStore) GetLog(index uint64, entry *raft.Log) error {
 	l.mu.RUnlock()
 	l.reading.RLock()
 	defer l.reading.RUnlock()
-	return l.bolt.GetLog(index, entry)
+	return readEntry(l.bolt, index, entry)
 }
 
 func (l *logStore) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
@@ -136,7 +84,7 @@ func (l *logStore) StoreLogs(entries []*raft.Log) error {
 		return ErrClosed
 	}
 	if err := l.writes.do(func() error { return l.write(entries) }); err != nil {
-		if cut || isBroken(err) {
+		if cut || isBroken(err) || errors.Is(err, ErrCorrupt) {
 			l.halt(err)
 		}
 		if cut {
@@ -166,7 +114,7 @@ func (l *logStore) stopped() bool {
 func (l *logStore) write(entries []*raft.Log) error {
 	err := passStep(l.step, "append log")
 	if err == nil {
-		err = l.bolt.StoreLogs(entries)
+		err = storeEntries(l.bolt, entries)
 	}
 	if err == nil {
 		err = passStep(l.step, "append log done")
@@ -233,7 +181,7 @@ func (l *logStore) discard(first, last uint64) error {
 		l.evict(l.next)
 	}
 	l.mu.Unlock()
-	if err := l.bolt.DeleteRange(first, last); err != nil {
+	if err := guardBolt(l.bolt, func() error { return l.bolt.DeleteRange(first, last) }); err != nil {
 		return fmt.Errorf("delete log entries: %w", err)
 	}
 	return nil
@@ -264,7 +212,7 @@ func (l *logStore) size() (entries uint64, bytes float64, err error) {
 	step := (end - first + samples - 1) / samples
 	for index := first; index < end; index += step {
 		var entry raft.Log
-		err := l.GetLog(index, &entry)
+		err := l.readOrSkip(index, &entry)
 		if errors.Is(err, raft.ErrLogNotFound) {
 			continue // truncated meanwhile
 		}
@@ -291,11 +239,11 @@ func (l *logStore) alignLog(p position) error {
 		return err
 	}
 	var entry raft.Log
-	err = l.GetLog(p.Index, &entry)
+	err = l.read(p.Index, &entry)
 	switch {
 	case err == nil && entry.Term == p.Term:
 		return nil
-	case err == nil:
+	case err == nil, errors.Is(err, ErrCorrupt):
 		if err := l.StoreLog(&raft.Log{Index: p.Index, Term: p.Term, Type: raft.LogNoop}); err != nil {
 			return err
 		}

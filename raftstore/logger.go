@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
@@ -160,6 +161,13 @@ func (l pebbleLogger) Fatalf(format string, args ...any) {
 	}
 	l.halt(fmt.Errorf("pebble: %s", message))
 	select {}
+}
+
+// damaged halts the store when Pebble has met a damaged block. The read that met it fails.
+func (l pebbleLogger) damaged(info pebble.DataCorruptionInfo) {
+	if l.canHalt() {
+		l.halt(&DamageError{Path: info.Path, Err: info.Details})
+	}
 }
 
 // background handles failed flushes and compactions, which Pebble retries.

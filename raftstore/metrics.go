@@ -12,6 +12,8 @@ type metrics struct {
 	snapshots prometheus.Counter
 	installs  prometheus.Counter
 	sent      prometheus.Counter
+	elections prometheus.Counter
+	damaged   prometheus.Counter
 
 	all        []prometheus.Collector
 	registerer prometheus.Registerer  // nil when there is none
@@ -37,6 +39,12 @@ func newMetrics(s *Store) *metrics {
 		sent: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "suodi_raftstore_snapshots_sent_total", Help: "Snapshots opened to be sent to a follower.",
 		}),
+		elections: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "suodi_raftstore_elections_total", Help: "Elections of a leader that this node has learned of, including hand-overs.",
+		}),
+		damaged: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "suodi_raftstore_damaged_entries_total", Help: "Damaged entries found in the log that this node could do without.",
+		}),
 	}
 	applied := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "suodi_raftstore_applied_index", Help: "Index of the last entry applied to the state.",
@@ -50,7 +58,12 @@ func newMetrics(s *Store) *metrics {
 	hung := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "suodi_raftstore_disk_hung", Help: "1 while a write to this node's disk has been pending for several seconds.",
 	}, func() float64 { return oneIf(s.Hung() != nil) })
-	m.all = []prometheus.Collector{m.apply, m.commit, m.snapshots, m.installs, m.sent, applied, leader, halted, hung}
+	slow := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "suodi_raftstore_disk_slow", Help: "1 while writes to this node's disk keep taking more than a second.",
+	}, func() float64 { return oneIf(s.slow.Load()) })
+	m.all = []prometheus.Collector{
+		m.apply, m.commit, m.snapshots, m.installs, m.sent, m.elections, m.damaged, applied, leader, halted, hung, slow,
+	}
 	return m
 }
 

@@ -13,13 +13,14 @@ import (
 // is what the library sends after that time: a request without entries, in the same pipeline.
 type commitNotifier struct {
 	*raft.NetworkTransport
+	distrusted func() error // Store.Distrusted
 
 	mu   sync.Mutex
 	open map[*pipeline]struct{}
 }
 
-func newCommitNotifier(t *raft.NetworkTransport) *commitNotifier {
-	return &commitNotifier{NetworkTransport: t, open: map[*pipeline]struct{}{}}
+func newCommitNotifier(distrusted func() error, t *raft.NetworkTransport) *commitNotifier {
+	return &commitNotifier{NetworkTransport: t, distrusted: distrusted, open: map[*pipeline]struct{}{}}
 }
 
 // AppendEntriesPipeline implements raft.Transport.

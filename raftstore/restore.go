@@ -275,7 +275,7 @@ type logEnd struct {
 func (l *logEnd) read(from, to uint64) error {
 	for i := from; i <= to; i++ {
 		var entry raft.Log
-		if err := l.bolt.GetLog(i, &entry); err != nil {
+		if err := readEntry(l.bolt, i, &entry); err != nil {
 			return fmt.Errorf("entry %d: %w", i, err)
 		}
 		l.term = entry.Term
@@ -308,7 +308,7 @@ func (l *logEnd) seize(last uint64, self Peer, to Restored) error {
 	}
 	epoch := append([]byte{}, encodeIdentity(to.Epoch, to.ClusterID)...)
 	epoch[0] = kindEpoch
-	return l.bolt.StoreLogs([]*raft.Log{
+	return storeEntries(l.bolt, []*raft.Log{
 		{Index: last + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(soleVoter(self))},
 		{Index: last + 2, Term: term, Type: raft.LogCommand, Data: epoch},
 	})

@@ -97,6 +97,9 @@ func (eof) Read([]byte) (int, error) { return 0, io.EOF }
 // send makes a checkpoint and streams it. The checkpoint's files are links to
 // those of the database, so it costs no second copy.
 func (ss *snapshots) send() (*raft.SnapshotMeta, io.ReadCloser, error) {
+	if err := ss.store.Distrusted(); err != nil {
+		return nil, nil, err
+	}
 	db := ss.store.databases.acquire()
 	if db == nil {
 		return nil, nil, ErrClosed
@@ -104,6 +107,9 @@ func (ss *snapshots) send() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	defer func() { _ = db.release() }()
 	dir := ss.store.databases.folder("send")
 	meta, files, err := checkpoint(db, dir)
+	if errors.Is(err, ErrCorrupt) {
+		ss.store.halt(err)
+	}
 	if err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("checkpoint: %w", err), os.RemoveAll(dir))
 	}
@@ -139,19 +145,22 @@ func checkpoint(db *database, dir string) (*raft.SnapshotMeta, []streamFile, err
 	if err := db.pebble.Checkpoint(dir); err != nil {
 		return nil, nil, err
 	}
+	files, size, err := listStream(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := checkTables(db, dir, files); err != nil {
+		return nil, nil, err
+	}
 	copied, err := pebble.Open(dir, &pebble.Options{
 		ReadOnly: true, ErrorIfNotExists: true, FormatMajorVersion: pebbleFormat,
 		FS: vfs.Default, Logger: discardPebble{},
 	})
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, stateDamage(db.dir, err)
 	}
 	meta, err := metaOf(copied)
 	if err = errors.Join(err, copied.Close()); err != nil {
-		return nil, nil, err
-	}
-	files, size, err := listStream(dir)
-	if err != nil {
 		return nil, nil, err
 	}
 	meta.Size = size

@@ -52,6 +52,9 @@ type Store struct {
 	fatal      chan struct{}
 	writes     pendingWrites
 	hang       watch[hang]
+	slow       atomic.Bool
+	distrust   watch[error]
+	skipped    atomic.Uint64 // the damaged entry that was reported last
 
 	started  chan struct{} // closed when raft is set; the library calls back before
 	inflight gate          // calls that wait on the Raft library
@@ -92,6 +95,7 @@ func Open(ctx context.Context, config Config) (*Store, error) {
 	s.fsm = &fsm{store: s}
 	s.fsm.marker = marker{s.fsm}
 	s.raftLog = newRaftLogger(config.Logger)
+	s.metrics = newMetrics(s)
 	err := s.open(ctx)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open store %s: %w", config.Dir, err), s.Close())
@@ -115,7 +119,6 @@ func (s *Store) open(ctx context.Context) error {
 	if err := s.openState(); err != nil {
 		return err
 	}
-	s.metrics = newMetrics(s)
 	if err := s.startRaft(); err != nil {
 		return err
 	}
@@ -136,18 +139,18 @@ func (s *Store) openLog() (err error) {
 	}
 	s.log = &logStore{
 		bolt: s.bolt, budget: s.config.LogCacheSize, writes: &s.writes,
-		step: s.config.Step, halt: s.halt, closing: s.closing,
+		step: s.config.Step, halt: s.halt, closing: s.closing, running: s.isStarted, canSkip: s.canSkipEntry,
 	}
 	node, m, err := readWatermark(s.bolt)
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+		return &DamageError{Path: path, Err: err}
 	}
 	s.watermark = m
 	if node == s.config.NodeID {
 		return nil
 	}
 	if node != "" {
-		return fmt.Errorf("%w: %s belongs to node %s, not %s", ErrWrongNode, s.config.Dir, node, s.config.NodeID)
+		return fmt.Errorf("%w: %s belongs to node %s, not %s", ErrWrongNode, path, node, s.config.NodeID)
 	}
 	last, err := s.log.LastIndex()
 	if err != nil {
@@ -173,7 +176,7 @@ func (s *Store) openState() error {
 	if db != nil {
 		s.databases.set(db)
 		if err := s.fsm.adopt(db); err != nil {
-			return fmt.Errorf("%s: %w", db.dir, err)
+			return stateDamage(db.dir, err)
 		}
 	}
 	if err := s.checkState(); err != nil {
@@ -215,7 +218,20 @@ func (s *Store) checkState() error {
 	if err != nil {
 		return err
 	}
-	return checkGap(at.Index, first, last, s.watermark)
+	if err := checkGap(at.Index, first, last, s.watermark); err != nil {
+		return err
+	}
+	return s.checkLog(at, first, last)
+}
+
+// isStarted reports whether Open has started the Raft library.
+func (s *Store) isStarted() bool {
+	select {
+	case <-s.started:
+		return true
+	default:
+		return false
+	}
 }
 
 // passStep calls Config.Step with a step's name, if that is set.
@@ -330,9 +346,7 @@ func (s *Store) Close() error {
 	s.closeOnce.Do(func() {
 		s.stop()
 		var errs []error
-		if s.metrics != nil {
-			s.metrics.unregister()
-		}
+		s.metrics.unregister()
 		if s.stuck == nil {
 			s.stuck = s.end(func() error {
 				s.owned.Wait()

@@ -23,7 +23,7 @@ const (
 
 func (s *Store) newTransport(stream raft.StreamLayer) raft.Transport {
 	s.stream = &streamLayer{StreamLayer: stream, open: map[net.Conn]struct{}{}}
-	return newCommitNotifier(raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+	return newCommitNotifier(s.Distrusted, raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Logger:  s.raftLog,
 		Stream:  s.stream,
 		MaxPool: maxPool,
