@@ -111,10 +111,18 @@ func (s *Store) dropDamagedLog(at position, first uint64, damage error) error {
 	return s.log.discard(first, at.Index)
 }
 
-// stateDamage turns Pebble's failure to read a database into a *DamageError, unless the system refused something.
-func stateDamage(dir string, err error) error {
+// tableDamage turns Pebble's report of a damaged table into a *DamageError. It returns other errors as they are.
+func tableDamage(err error) error {
 	if info := pebble.ExtractDataCorruptionInfo(err); info != nil {
 		return &DamageError{Path: info.Path, Err: info.Details}
+	}
+	return err
+}
+
+// stateDamage turns Pebble's failure to read a database into a *DamageError, unless the system refused something.
+func stateDamage(dir string, err error) error {
+	if !errors.Is(err, ErrCorrupt) {
+		err = tableDamage(err)
 	}
 	if errors.Is(err, ErrCorrupt) || isSystemError(err) && !errors.Is(err, os.ErrNotExist) {
 		return err

@@ -102,3 +102,17 @@ func Severity(msg string, args ...any) string { return severity(hclog.Error, msg
 func (s *Store) CompactAll(ctx context.Context) error {
 	return s.databases.current.pebble.Compact(ctx, []byte{metaPrefix}, []byte{userPrefix + 1}, false)
 }
+
+// Slowness judges a disk by the ages of its writes.
+type Slowness struct{ slowness }
+
+func (w *Slowness) Tick(age int) bool { return w.tick(age) }
+
+func CheckBolt(path string) error { return checkBolt(path) }
+
+// Appointments returns how many calls of ViewAt wait.
+func (s *Store) Appointments() int {
+	s.fsm.mu.Lock()
+	defer s.fsm.mu.Unlock()
+	return len(s.fsm.appointments)
+}

@@ -55,3 +55,33 @@ func TestSeverity(t *testing.T) {
 		}
 	}
 }
+
+// Ticks are quarters of a second.
+func TestSlowDisk(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		name          string
+		ticks, writes int
+		want          bool
+	}{
+		{"busy, with writes of a second", 4, 100, false},
+		{"one stall of five seconds", 20, 1, false},
+		{"writes of two seconds", 8, 10, true},
+		{"two writes of four seconds", 16, 2, true},
+	} {
+		var disk raftstore.Slowness
+		slow := false
+		for tick := range test.ticks * test.writes {
+			slow = disk.Tick(tick%test.ticks + 1)
+		}
+		if slow != test.want {
+			t.Errorf("%s: slow is %t", test.name, slow)
+		}
+		for range 80 {
+			slow = disk.Tick(0)
+		}
+		if slow {
+			t.Errorf("%s: still slow after 20 quiet seconds", test.name)
+		}
+	}
+}

@@ -69,7 +69,7 @@ func get(r pebble.Reader, key []byte) ([]byte, bool, error) {
 		return nil, false, nil
 	}
 	if err != nil {
-		return nil, false, fmt.Errorf("read state: %w", err)
+		return nil, false, fmt.Errorf("read state: %w", tableDamage(err))
 	}
 	value = append([]byte{}, value...)
 	return value, true, closer.Close()
@@ -82,7 +82,7 @@ func getEach(r pebble.Reader, keys [][]byte, lacks func(key []byte) bool, found 
 	// does not use them.
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{userPrefix}, UpperBound: []byte{userPrefix + 1}, UseL6Filters: true})
 	if err != nil {
-		return fmt.Errorf("read state: %w", err), nil
+		return fmt.Errorf("read state: %w", tableDamage(err)), nil
 	}
 	defer func() { _ = it.Close() }() // its error is it.Error's, read below
 	var stored []byte
@@ -93,13 +93,13 @@ func getEach(r pebble.Reader, keys [][]byte, lacks func(key []byte) bool, found 
 		}
 		if !it.SeekPrefixGE(stored) { // a key is its own prefix
 			if err := it.Error(); err != nil {
-				return fmt.Errorf("read state: %w", err), nil
+				return fmt.Errorf("read state: %w", tableDamage(err)), nil
 			}
 			continue
 		}
 		value, err := it.ValueAndErr()
 		if err != nil {
-			return fmt.Errorf("read state: %w", err), nil
+			return fmt.Errorf("read state: %w", tableDamage(err)), nil
 		}
 		if err := found(i, value); err != nil {
 			return nil, err
@@ -116,7 +116,7 @@ func scan(r pebble.Reader, from, to []byte, reverse bool) iter.Seq2[Item, error]
 		}
 		it, err := r.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 		if err != nil {
-			yield(Item{}, fmt.Errorf("scan state: %w", err))
+			yield(Item{}, fmt.Errorf("scan state: %w", tableDamage(err)))
 			return
 		}
 		defer func() { _ = it.Close() }() // its error is it.Error's, read below
@@ -127,7 +127,7 @@ func scan(r pebble.Reader, from, to []byte, reverse bool) iter.Seq2[Item, error]
 		for ok := first(); ok; ok = next() {
 			value, err := it.ValueAndErr()
 			if err != nil {
-				yield(Item{}, fmt.Errorf("scan state: %w", err))
+				yield(Item{}, fmt.Errorf("scan state: %w", tableDamage(err)))
 				return
 			}
 			if !yield(Item{Key: it.Key()[1:], Value: value}, nil) {
@@ -135,7 +135,7 @@ func scan(r pebble.Reader, from, to []byte, reverse bool) iter.Seq2[Item, error]
 			}
 		}
 		if err := it.Error(); err != nil {
-			yield(Item{}, fmt.Errorf("scan state: %w", err))
+			yield(Item{}, fmt.Errorf("scan state: %w", tableDamage(err)))
 		}
 	}
 }
