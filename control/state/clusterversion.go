@@ -97,9 +97,8 @@ const (
 	appButtonVersion = 8 // buttons of pages may lead into apps, as with mailto: and tel:
 	workerVersion    = 8 // there are workers
 
-	DigestVersion = 9 // nodes keep a digest of their state, and compare it
-
 	followedVersion = 9 // rights hold for the links that one overrides or leads to; imported rules name their domain
+	DigestVersion   = 9 // a sum of all writes is stored, by which nodes compare their states
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -150,14 +149,14 @@ func (a *applier) raiseClusterVersion(to *statepb.RaiseClusterVersion) (*statepb
 	return a.done(), a.setPlain(clusterVersionKey, to)
 }
 
-// checkClusterVersion returns an error when the cluster version is newer than this
+// supportedClusterVersion returns the cluster version, or an error when that is newer than this
 // program.
-func checkClusterVersion(r raftstore.Reader) error {
+func supportedClusterVersion(r raftstore.Reader) (uint32, error) {
 	version, err := ClusterVersion(r)
 	if err == nil && version > LatestVersion {
 		err = tooOld(version)
 	}
-	return err
+	return version, err
 }
 
 func tooOld(version uint32) error {

@@ -86,6 +86,7 @@
 //	G c                       Cluster, the cluster's desired configuration
 //	G l                       RaiseClusterVersion, the cluster version; absent: 1
 //	G f                       rev of the last entry that forgot a person or a customer
+//	G h                       sum(8)            of the hashes of all writes since version 9: see digest.go
 //	G t                       ConfirmedTime, by which things expire
 //	G m node-id               Member
 //	G r                       rev KeepTrash     how long links stay in the trash

@@ -34,15 +34,20 @@ func (Machine) Apply(entry raftstore.Entry, _ raftstore.Reader, b raftstore.Batc
 		defer rows.release() // results have none of an import's links
 		plain = rows.plain
 	}
-	if err := errors.Join(checkClusterVersion(b), checkKnown(command)); err != nil {
+	version, err := supportedClusterVersion(b)
+	if err := errors.Join(err, checkKnown(command)); err != nil {
 		return nil, err
+	}
+	summed := &summingBatch{Batch: b}
+	if version >= DigestVersion {
+		b = summed
 	}
 	a := &applier{batch: b, revision: link.Revision{Epoch: entry.Epoch, Index: entry.Index}, plain: plain}
 	result, err := a.applyAll(command)
 	if err != nil {
 		return nil, err
 	}
-	return result, errors.Join(a.cache.write(b), a.writeDelta())
+	return result, errors.Join(a.cache.write(b), a.writeDelta(), summed.storeSum())
 }
 
 // applier applies one Raft entry.
