@@ -19,11 +19,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"strings"
-
-	"suodi/control/lib/durable"
 )
 
 // KeySize is the length of a key in bytes.
@@ -114,32 +109,4 @@ func KeyOf(sealed []byte) (ID, error) {
 		return ID{}, errors.New("encrypted text: unknown format")
 	}
 	return ID(sealed[1:headerSize]), nil
-}
-
-// ReadFile reads a key that WriteFile wrote; nil: there is no such file.
-func ReadFile(path string) (*Key, error) {
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("encryption key: %w", err)
-	}
-	b, err := hex.DecodeString(strings.TrimSpace(string(text)))
-	if err != nil {
-		return nil, fmt.Errorf("encryption key: %s: must be %d hexadecimal digits", path, 2*KeySize)
-	}
-	k, err := ParseKey(b)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return k, nil
-}
-
-// WriteFile writes the key to a file that only its owner can read.
-func (k *Key) WriteFile(path string) error {
-	if err := durable.WriteFile(path, []byte(hex.EncodeToString(k.bytes[:])+"\n"), 0o600); err != nil {
-		return fmt.Errorf("encryption key: %w", err)
-	}
-	return nil
 }
