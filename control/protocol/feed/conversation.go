@@ -273,6 +273,16 @@ func (s *Server) disconnectEdges() {
 	}
 }
 
+// DisconnectAll ends the connections of all edges, which are told why. The source should refuse to be read by then,
+// or they return.
+func (s *Server) DisconnectAll(why error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for sub := range s.edges {
+		sub.disconnect(status.Error(codes.Unavailable, why.Error()))
+	}
+}
+
 var errReplaced = status.Error(codes.Aborted, "the same edge has reconnected")
 
 // receive handles the edge's messages until the stream ends.

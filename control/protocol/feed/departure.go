@@ -71,3 +71,10 @@ func (s *Server) leave(ctx context.Context, id string, boot uint64) error {
 
 // Left returns the IDs of edges that were lately stopped in order, also behind relays.
 func (s *Server) Left() []string { return s.left.since(time.Time{}) }
+
+// Census is what the servers of a cluster know of its edges.
+type Census struct {
+	Edges  []Edge   // the connected ones
+	Left   []string // IDs of edges that were lately stopped in order
+	Silent []string // IDs of the control nodes that did not answer, whose edges are missing
+}

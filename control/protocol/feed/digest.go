@@ -153,14 +153,19 @@ func readDigest(source Source, n uint16) (hash uint64, empty uint16, revision li
 		return 0, 0, revision, err
 	}
 	defer func() { err = errors.Join(err, snapshot.Close()) }()
-	err = snapshot.Bucket(n, func(key, value []byte) bool {
-		hash += EntryHash(key, value)
-		return true
-	})
+	hash, err = hashBucket(snapshot, n)
 	if err == nil {
 		empty, err = emptyAfter(snapshot, n)
 	}
 	return hash, empty, snapshot.Revision(), err
+}
+
+func hashBucket(snapshot Snapshot, n uint16) (hash uint64, err error) {
+	err = snapshot.Bucket(n, func(key, value []byte) bool {
+		hash += EntryHash(key, value)
+		return true
+	})
+	return hash, err
 }
 
 // all returns the digests of all buckets at a revision; known is false while some are missing.

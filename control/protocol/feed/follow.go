@@ -49,6 +49,9 @@ type FollowConfig struct {
 	MaxBackoff   time.Duration // between attempts; default 2 s
 	CompareEvery time.Duration // between requests for digests when data differs; default 5 s
 	ReportEvery  time.Duration // minimum interval between reports of a Reporter; default 1 s
+	// OpinionPatience is how long data that differs from the upstream's is kept while no other upstream says which is
+	// right; default 2 min.
+	OpinionPatience time.Duration
 	// Step is called with "apply delta", "ack delta" and "ack delta done", before
 	// the first two steps and after the last; its error becomes the step's. It is
 	// nil except in tests.
@@ -75,6 +78,7 @@ func (c FollowConfig) withDefaults() FollowConfig {
 	if c.CompareEvery == 0 {
 		c.CompareEvery = compareEvery
 	}
+	c.OpinionPatience = cmp.Or(c.OpinionPatience, opinionPatience)
 	if c.Step == nil {
 		c.Step = func(string) error { return nil }
 	}
@@ -104,8 +108,8 @@ func Follow(ctx context.Context, config FollowConfig, replica Replica) error {
 	pause, at, failed := minBackoff, 0, 0 // attempts that failed in a row
 	for ctx.Err() == nil && !config.leaves() {
 		upstream := config.Upstreams[at]
-		f := &follower{config: config, replica: replica, unsealer: unsealer{verifier: config.Verifier}}
-		err := f.follow(ctx, known, at)
+		f := &follower{config: config, upstreams: known, replica: replica, unsealer: unsealer{verifier: config.Verifier}}
+		err := f.follow(ctx, at)
 		if ctx.Err() != nil || config.leaves() {
 			break
 		}
@@ -163,6 +167,7 @@ var errSilence = errors.New("no message from upstream")
 // follower is one connection to an upstream.
 type follower struct {
 	config      FollowConfig
+	upstreams   *upstreams
 	replica     Replica
 	stream      grpc.BidiStreamingClient[feedpb.EdgeMessage, feedpb.ControlMessage]
 	inbox       *inbox
@@ -187,7 +192,8 @@ func isLeave(cause error) bool {
 	return moves || errors.Is(cause, errSilence)
 }
 
-func (f *follower) follow(ctx context.Context, known *upstreams, at int) (err error) {
+func (f *follower) follow(ctx context.Context, at int) (err error) {
+	known := f.upstreams
 	conn, err := known.follow(at)
 	if err != nil {
 		return err

@@ -21,6 +21,12 @@ func (s *Server) Look(ctx context.Context, request *feedpb.LookRequest) (*feedpb
 		return nil, err
 	}
 	answer := &feedpb.LookResponse{Standing: s.config.Standing(), Head: FromRevision(head)}
+	if len(request.GetBuckets()) > 0 {
+		if answer.Hashes, head, err = s.bucketHashes(request.GetBuckets()); err != nil {
+			return nil, err
+		}
+		answer.Head = FromRevision(head)
+	}
 	switch _, last := s.hub.latest(); {
 	case !s.config.Relay:
 		if s.config.Epoch != nil {

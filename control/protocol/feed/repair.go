@@ -18,6 +18,7 @@ const (
 type repairs struct {
 	asked   time.Time // when digests or damaged buckets were last requested
 	fetched map[uint32]bool
+	doubted time.Time // since when buckets have differed without a second opinion; zero: they do not
 }
 
 // fetchDamaged requests the buckets that the replica cannot read. It does not wait for digests,
@@ -47,14 +48,18 @@ func (f *follower) compareRoot(heartbeat *feedpb.Heartbeat) error {
 		return nil
 	}
 	revision, hashes, known := digester.Digests()
-	if !known || revision != ToRevision(heartbeat.GetSummed()) || Root(hashes) == heartbeat.GetRoot() {
+	if !known || revision != ToRevision(heartbeat.GetSummed()) {
+		return nil
+	}
+	if Root(hashes) == heartbeat.GetRoot() {
+		f.repairs.doubted = time.Time{}
 		return nil
 	}
 	f.repairs.asked = time.Now()
 	return f.send(&feedpb.EdgeMessage{Message: &feedpb.EdgeMessage_Compare{Compare: &feedpb.Compare{}}})
 }
 
-// compare requests the buckets that differ.
+// compare requests the buckets that differ, once it is clear that the upstream's are the right ones.
 func (f *follower) compare(digest *feedpb.Digest) error {
 	digester, ok := f.replica.(Digester)
 	if !ok || f.snapshot != nil {
@@ -64,17 +69,21 @@ func (f *follower) compare(digest *feedpb.Digest) error {
 	if !known || revision != ToRevision(digest.GetRevision()) {
 		return nil // compared again at the next heartbeat
 	}
-	fetch := &feedpb.Fetch{}
+	var differences []difference
 	for n, hash := range digest.GetHashes() {
-		if n < len(hashes) && hashes[n] != hash && len(fetch.Buckets) < maxRepairs {
-			fetch.Buckets = append(fetch.Buckets, uint32(n))
+		if n < len(hashes) && hashes[n] != hash && len(differences) < maxRepairs {
+			differences = append(differences, difference{bucket: uint32(n), edge: hashes[n], upstream: hash})
 		}
 	}
-	if len(fetch.Buckets) == 0 {
+	if len(differences) == 0 {
 		return nil
 	}
-	f.config.Logger.Error("buckets have diverged, fetching them again", "buckets", fetch.Buckets, "revision", revision)
-	return f.requestRepair(fetch)
+	buckets, err := f.confirm(f.stream.Context(), differences)
+	if err != nil || len(buckets) == 0 {
+		return err
+	}
+	f.config.Logger.Error("buckets have diverged, fetching them again", "buckets", buckets, "revision", revision)
+	return f.requestRepair(&feedpb.Fetch{Buckets: buckets})
 }
 
 // requestRepair requests buckets that are to replace the replica's.

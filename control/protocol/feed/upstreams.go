@@ -102,13 +102,17 @@ type sight struct {
 
 // look asks an upstream what it has. One that is too old to answer is alive, too.
 func (u *upstreams) look(ctx context.Context, i int, timeout time.Duration) sight {
+	return u.ask(ctx, i, u.request, timeout)
+}
+
+func (u *upstreams) ask(ctx context.Context, i int, request *feedpb.LookRequest, timeout time.Duration) sight {
 	conn, err := u.conn(i)
 	if err != nil {
 		return sight{upstream: i}
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	answer, err := feedrpc.NewFeedClient(conn).Look(ctx, u.request)
+	answer, err := feedrpc.NewFeedClient(conn).Look(ctx, request)
 	if err != nil {
 		if status.Code(err) != codes.Unimplemented {
 			u.dropBroken(i, conn)

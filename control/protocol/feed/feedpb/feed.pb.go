@@ -130,8 +130,10 @@ func (Goodbye_Reason) EnumDescriptor() ([]byte, []int) {
 type LookRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of an edge whose program is being stopped in order, so that it does not count as lost, and its boot ID.
-	Leaving       string `protobuf:"bytes,775,opt,name=leaving,proto3" json:"leaving,omitempty"`
-	Boot          uint64 `protobuf:"varint,776,opt,name=boot,proto3" json:"boot,omitempty"`
+	Leaving string `protobuf:"bytes,775,opt,name=leaving,proto3" json:"leaving,omitempty"`
+	Boot    uint64 `protobuf:"varint,776,opt,name=boot,proto3" json:"boot,omitempty"`
+	// Buckets whose hashes the edge wants, because they differ from its upstream's; 64 at most.
+	Buckets       []uint32 `protobuf:"varint,777,rep,packed,name=buckets,proto3" json:"buckets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -180,11 +182,19 @@ func (x *LookRequest) GetBoot() uint64 {
 	return 0
 }
 
+func (x *LookRequest) GetBuckets() []uint32 {
+	if x != nil {
+		return x.Buckets
+	}
+	return nil
+}
+
 type LookResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Standing      Standing               `protobuf:"varint,1,opt,name=standing,proto3,enum=suodi.feed.v1.Standing" json:"standing,omitempty"`
-	Head          *Revision              `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`    // the last change that the server has
-	Epoch         uint32                 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"` // the cluster's; 0: unknown
+	Head          *Revision              `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`              // the last change that the server has
+	Epoch         uint32                 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`           // the cluster's; 0: unknown
+	Hashes        []uint64               `protobuf:"fixed64,4,rep,packed,name=hashes,proto3" json:"hashes,omitempty"` // of the requested buckets, at head; none: the server is too old to say
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -238,6 +248,13 @@ func (x *LookResponse) GetEpoch() uint32 {
 		return x.Epoch
 	}
 	return 0
+}
+
+func (x *LookResponse) GetHashes() []uint64 {
+	if x != nil {
+		return x.Hashes
+	}
+	return nil
 }
 
 type EdgeMessage struct {
@@ -5565,14 +5582,16 @@ var File_protocol_feed_feedpb_feed_proto protoreflect.FileDescriptor
 
 const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x1fprotocol/feed/feedpb/feed.proto\x12\rsuodi.feed.v1\"=\n" +
+	"\x1fprotocol/feed/feedpb/feed.proto\x12\rsuodi.feed.v1\"X\n" +
 	"\vLookRequest\x12\x19\n" +
 	"\aleaving\x18\x87\x06 \x01(\tR\aleaving\x12\x13\n" +
-	"\x04boot\x18\x88\x06 \x01(\x04R\x04boot\"\x86\x01\n" +
+	"\x04boot\x18\x88\x06 \x01(\x04R\x04boot\x12\x19\n" +
+	"\abuckets\x18\x89\x06 \x03(\rR\abuckets\"\x9e\x01\n" +
 	"\fLookResponse\x123\n" +
 	"\bstanding\x18\x01 \x01(\x0e2\x17.suodi.feed.v1.StandingR\bstanding\x12+\n" +
 	"\x04head\x18\x02 \x01(\v2\x17.suodi.feed.v1.RevisionR\x04head\x12\x14\n" +
-	"\x05epoch\x18\x03 \x01(\rR\x05epoch\"\xd4\x04\n" +
+	"\x05epoch\x18\x03 \x01(\rR\x05epoch\x12\x16\n" +
+	"\x06hashes\x18\x04 \x03(\x06R\x06hashes\"\xd4\x04\n" +
 	"\vEdgeMessage\x12,\n" +
 	"\x05hello\x18\x01 \x01(\v2\x14.suodi.feed.v1.HelloH\x00R\x05hello\x12&\n" +
 	"\x03ack\x18\x02 \x01(\v2\x12.suodi.feed.v1.AckH\x00R\x03ack\x12)\n" +
