@@ -49,36 +49,45 @@ func TestClusterDistantNode(t *testing.T) {
 // distantAddress returns an address that leads to a server, whose answers arrive after a delay.
 func distantAddress(t *testing.T, server string, delay time.Duration) string {
 	t.Helper()
-	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", address())
+	at, _ := forwardedAddress(t, server, delay)
+	return at
+}
+
+// forwardedAddress is distantAddress with a function that ends all connections to the address, and refuses new ones.
+func forwardedAddress(t *testing.T, server string, delay time.Duration) (at string, shut func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var forwarding sync.WaitGroup
-	t.Cleanup(func() {
+	shut = func() {
+		cancel()
 		_ = listener.Close()
 		forwarding.Wait()
-	})
+	}
+	t.Cleanup(shut)
 	forwarding.Go(func() {
 		for {
 			near, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			forwarding.Go(func() { forwardLate(t, near, server, delay) })
+			forwarding.Go(func() { forwardLate(ctx, near, server, delay) })
 		}
 	})
-	return listener.Addr().String()
+	return listener.Addr().String(), shut
 }
 
-// forwardLate connects a client to a server until one of them or the test ends, and delays what the server sends.
-func forwardLate(t *testing.T, client net.Conn, address string, delay time.Duration) {
-	t.Helper()
+// forwardLate connects a client to a server until one of them or ctx ends, and delays what the server sends.
+func forwardLate(ctx context.Context, client net.Conn, address string, delay time.Duration) {
 	defer func() { _ = client.Close() }()
-	server, err := new(net.Dialer).DialContext(t.Context(), "tcp", address)
+	server, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return
 	}
-	defer context.AfterFunc(t.Context(), func() { _ = server.Close() })()
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	var copying sync.WaitGroup
 	defer copying.Wait()
 	copying.Go(func() {
@@ -91,7 +100,7 @@ func forwardLate(t *testing.T, client net.Conn, address string, delay time.Durat
 		close(line.pieces)
 	})
 	for piece := range line.pieces {
-		repeat.Sleep(t.Context(), time.Until(piece.due))
+		repeat.Sleep(ctx, time.Until(piece.due))
 		_, _ = client.Write(piece.data)
 	}
 	_ = client.Close()

@@ -122,7 +122,7 @@ func Open(ctx context.Context, config Config) (server *Server, err error) {
 	}
 	s.compose()
 	if err := s.leader.Start(ctx); err != nil {
-		return nil, fmt.Errorf("prepare cluster: %w", err)
+		return nil, fmt.Errorf("prepare cluster: %w", s.node.WithWayOut(err))
 	}
 	if err := s.openProbe(ctx); err != nil {
 		return nil, err

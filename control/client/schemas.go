@@ -1771,6 +1771,9 @@ type Fleet struct {
 	// Edges that disappeared without being shut down properly, sorted by id. They are
 	// listed until they return or are removed, for 30 days at most.
 	Lost []LostEdge `json:"lost"`
+	// Control nodes that did not respond. Edges that are connected to them are missing from
+	// the list.
+	SilentNodes []string `json:"silent_nodes,omitempty"`
 	// The edges that run as WebAssembly in somebody else's runtime, sorted by name. They
 	// follow changes within seconds, and are not waited for.
 	Workers []Worker `json:"workers"`

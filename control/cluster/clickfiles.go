@@ -14,6 +14,9 @@ const partOfFile = 4 << 20
 
 // ClickFiles implements peer.Node.
 func (s *peerService) ClickFiles(name string, offset uint64) (*peerpb.ClickFilesResponse, error) {
+	if err := s.store.Distrusted(); err != nil {
+		return nil, err
+	}
 	answer := &peerpb.ClickFilesResponse{}
 	if s.config.Details == nil {
 		return answer, nil

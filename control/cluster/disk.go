@@ -75,7 +75,7 @@ func (n *Node) checkDiskSpace(ctx context.Context) {
 	}
 	members := n.Health(ctx)
 	n.voters.Store(countVoters(members))
-	if err != nil && n.transferToHealthyVoter(ctx, members, "the disk is full") {
+	if err != nil && n.transferToFitVoter(ctx, members, "the disk is full") {
 		return
 	}
 	if err := checkVoterDisks(members); err != nil {
@@ -83,23 +83,6 @@ func (n *Node) checkDiskSpace(ctx context.Context) {
 	} else {
 		n.noRoom.Store(nil)
 	}
-}
-
-// transferToHealthyVoter transfers leadership to the first healthy voter among members that accepts it. The disk of
-// a healthy one is not full.
-func (n *Node) transferToHealthyVoter(ctx context.Context, members []MemberHealth, reason string) bool {
-	for _, h := range members {
-		if h.ID == n.id || !h.Voter || !h.Healthy() {
-			continue
-		}
-		err := n.store.Lead(ctx, h.ID)
-		if err == nil {
-			n.logger.Warn("leadership transferred", "node", h.ID, "reason", reason)
-			return true
-		}
-		n.logger.Warn("cannot transfer leadership", "node", h.ID, "error", err)
-	}
-	return false
 }
 
 // checkVoterDisks returns peer.ErrNoRoom unless a majority of the voters have disk space left.

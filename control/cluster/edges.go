@@ -38,20 +38,18 @@ func (n *Node) others() (others []raftstore.Member) {
 
 // Edges lists the edges connected to this node and to all others that answer, sorted by ID. An
 // edge that has just moved may be listed twice, first with its newer connection.
-func (n *Node) Edges() []feed.Edge {
-	list, _ := n.ListEdges()
-	return list
-}
+func (n *Node) Edges() []feed.Edge { return n.Census().Edges }
 
-// ListEdges also returns the IDs of edges that were lately stopped in order.
-func (n *Node) ListEdges() (list []feed.Edge, left []string) {
-	list, left = n.feed.Edges(), n.feed.Left()
+// Census returns the list of Edges, and what it lacks.
+func (n *Node) Census() feed.Census {
+	list, left := n.feed.Edges(), n.feed.Left()
+	var silent []string
 	for i := range list {
 		list[i].Node = n.id
 	}
 	others := n.others()
 	if len(others) == 0 {
-		return list, left
+		return feed.Census{Edges: list, Left: left}
 	}
 	ctx, cancel := context.WithTimeout(n.config.Closing, edgesTimeout)
 	defer cancel()
@@ -60,12 +58,13 @@ func (n *Node) ListEdges() (list []feed.Edge, left []string) {
 	for _, m := range others {
 		requests.Go(func() {
 			theirs, stopped, err := n.peers.Edges(ctx, m.Address)
-			if err != nil {
-				n.logger.Debug("cannot get edges from node", "node", m.ID, "error", err)
-				return
-			}
 			mu.Lock()
 			defer mu.Unlock()
+			if err != nil {
+				n.logger.Debug("cannot get edges from node", "node", m.ID, "error", err)
+				silent = append(silent, m.ID)
+				return
+			}
 			left = append(left, stopped...)
 			for _, data := range theirs {
 				var edge feed.Edge
@@ -85,7 +84,8 @@ func (n *Node) ListEdges() (list []feed.Edge, left []string) {
 		}
 		return b.ConnectedAt.Compare(a.ConnectedAt)
 	})
-	return list, left
+	slices.Sort(silent)
+	return feed.Census{Edges: list, Left: left, Silent: silent}
 }
 
 // StaleEdges returns how many edges connected to this node may lack changes, as they say.

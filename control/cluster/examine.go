@@ -23,6 +23,9 @@ type examined struct {
 	found  *peerpb.StatusResponse // what other nodes are told
 	silent []string               // members that have not answered for a minute
 	steady []string               // members that have answered again and again
+	// diverged says for each member that has answered whether its state is wrong. Such a node cannot check tokens, and
+	// so does not serve its own metrics.
+	diverged map[string]bool
 }
 
 // examine keeps what this node reports about itself and its connections up to date until ctx ends.
@@ -32,7 +35,7 @@ func (n *Node) examine(ctx context.Context) {
 	missed := map[string]int{} // how often in a row a member has not answered; negative: how often it has
 	commit, changes, took, disk := int64(0), uint64(0), 0.0, []string(nil)
 	for i := 0; ; i++ {
-		now := examined{found: &peerpb.StatusResponse{}}
+		now := examined{found: &peerpb.StatusResponse{}, diverged: map[string]bool{}}
 		found, files := now.found, 0.0
 		metrics, _ := n.config.Registry.Gather() // those that fail are left out
 		for _, family := range metrics {
@@ -65,6 +68,7 @@ func (n *Node) examine(ctx context.Context) {
 		}
 		for _, h := range n.Health(ctx) {
 			if h.Status != nil {
+				now.diverged[h.ID] = h.Status.GetDiverged()
 				missed[h.ID] = min(missed[h.ID], 0) - 1
 			} else {
 				missed[h.ID] = max(missed[h.ID], 0) + 1

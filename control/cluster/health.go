@@ -38,9 +38,13 @@ type MemberHealth struct {
 }
 
 // Healthy reports whether the node answers, follows the same leader and serves the newest state.
-func (h MemberHealth) Healthy() bool {
+func (h MemberHealth) Healthy() bool { return h.follows() && !h.Status.GetCatchingUp() }
+
+// follows reports whether the node works and gets the same leader's entries. It may still be unable to serve the newest
+// state, if that leader is too slow to say what is newest, or cannot be asked.
+func (h MemberHealth) follows() bool {
 	st := h.Status
-	if st == nil || st.GetError() != "" || st.GetCatchingUp() || st.GetLeaderId() == "" || st.GetLeaderId() != h.leader {
+	if st == nil || st.GetError() != "" || st.GetLeaderId() == "" || st.GetLeaderId() != h.leader {
 		return false
 	}
 	if h.ID != h.leader && (st.GetContact() < 0 || time.Duration(st.GetContact()) > maxContact) {
@@ -121,7 +125,12 @@ func (n *Node) status() *peerpb.StatusResponse {
 	if !st.Contact.IsZero() {
 		answer.Contact = int64(time.Since(st.Contact))
 	}
-	err := st.Err
+	if slow := n.store.Slow(); slow != nil {
+		answer.SlowDisk = slow.Error()
+	}
+	answer.Diverged = n.store.Distrusted() != nil
+	answer.Dispute = n.comparer.last.Load().dispute()
+	err := cmp.Or(st.Err, n.store.Distrusted())
 	if full := n.disk.Load(); full != nil {
 		answer.DiskFull = true
 		err = cmp.Or(err, *full)

@@ -131,7 +131,7 @@ func (c *clock) handOverToRightClock(ctx context.Context, members []MemberHealth
 	right := slices.DeleteFunc(slices.Clone(members), func(h MemberHealth) bool {
 		return h.clock == nil || c.clockError(h) != nil
 	})
-	c.transferToHealthyVoter(ctx, right, "this node's clock is wrong")
+	c.transferToFitVoter(ctx, right, "this node's clock is wrong")
 }
 
 // clockError says how far a member's clock is from the cluster's time; nil if it is right, or that is not known.

@@ -21,6 +21,8 @@ var (
 	voters         = prometheus.NewDesc("suodi_voters", "Voters in the cluster. Only reported by the leader.", nil, nil)
 	healthyVoters  = prometheus.NewDesc("suodi_healthy_voters", "Healthy voters. Only reported by the leader.", nil, nil)
 	ready          = prometheus.NewDesc("suodi_node_ready", "1 while this node works, and leads or has its leader's newest changes.", nil, nil)
+	stateDiverged  = prometheus.NewDesc("suodi_state_diverged", "1 while a majority of the voters has another state than that control node.", []string{"node"}, nil)
+	stateDisputed  = prometheus.NewDesc("suodi_state_disputed", "1 while this node's state differs from another's and no majority decides.", nil, nil)
 	clockSkew      = prometheus.NewDesc("suodi_clock_skew_seconds", "How far this node's clock is from the cluster's time, in either direction.", nil, nil)
 	clusterTime    = prometheus.NewDesc("suodi_cluster_time_seconds", "The cluster's time, by which links open and close, in Unix time.", nil, nil)
 	edgeBehind     = prometheus.NewDesc("suodi_connected_edge_behind_seconds", "Age of the oldest change that an edge connected to this node has not acknowledged; 0 if the edge is up to date.", []string{"edge"}, nil)
@@ -30,6 +32,7 @@ var (
 func (c collector) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		buildInfo, clusterVersion, diskFree, diskSize, voters, healthyVoters, ready, clockSkew, clusterTime, edgeBehind,
+		stateDiverged, stateDisputed,
 	} {
 		to <- d
 	}
@@ -52,11 +55,12 @@ func (c collector) Collect(to chan<- prometheus.Metric) {
 		gauge(diskFree, float64(free))
 		gauge(diskSize, float64(size))
 	}
-	if status := n.status(); status.GetError() == "" && !status.GetCatchingUp() {
-		gauge(ready, 1)
-	} else {
-		gauge(ready, 0)
+	status := n.status()
+	gauge(ready, oneIf(status.GetError() == "" && !status.GetCatchingUp()))
+	for id, isWrong := range n.examined.Load().diverged {
+		gauge(stateDiverged, oneIf(isWrong), id)
 	}
+	gauge(stateDisputed, oneIf(status.GetDispute() != ""))
 	gauge(clockSkew, n.clock.ownSkew().Abs().Seconds())
 	gauge(clusterTime, float64(n.Now().UnixMilli())/1e3)
 	if count := n.voters.Load(); count != nil {
@@ -86,4 +90,11 @@ func countVoters(members []MemberHealth) *voterCount {
 		}
 	}
 	return count
+}
+
+func oneIf(holds bool) float64 {
+	if holds {
+		return 1
+	}
+	return 0
 }

@@ -85,6 +85,7 @@ type Node struct {
 	reads      *readBatcher
 	clock      *clock
 	keeping    keeping
+	comparer   *comparer
 	inForce    atomic.Uint32              // the cluster version as last read; it never decreases
 	formed     atomic.Bool                // all voters of a new cluster have joined
 	examined   atomic.Pointer[examined]   // what examine found
@@ -144,11 +145,16 @@ func (n *Node) Open(ctx context.Context, peers, edges net.Listener) error {
 		return err
 	}
 	if err := n.openStore(ctx); err != nil {
-		return fmt.Errorf("open state: %w", err)
+		return fmt.Errorf("open state: %w", n.WithWayOut(err))
 	}
 	if err := n.checkProgram(); err != nil {
+		return n.WithWayOut(err)
+	}
+	comparer, err := newComparer(n)
+	if err != nil {
 		return err
 	}
+	n.comparer = comparer
 	n.proposer = newProposer(n.send, func() (string, int) {
 		id, _, self := n.store.Leader()
 		if self {
@@ -222,6 +228,8 @@ func (n *Node) Serve() {
 	n.serving.Go(func() { n.resumeProposals(ctx) })
 	n.serving.Go(func() { n.clock.run(ctx) })
 	n.serving.Go(func() { n.watchDisk(ctx) })
+	n.serving.Go(func() { n.watchFitness(ctx) })
+	n.serving.Go(func() { n.comparer.run(ctx) })
 	n.serving.Go(func() { n.logChanges(ctx) })
 	n.serving.Go(func() { n.examine(ctx) })
 	n.serving.Go(func() { n.eraseState(ctx) })
@@ -232,7 +240,7 @@ func (n *Node) Serve() {
 	n.serving.Go(func() {
 		select {
 		case <-n.store.Fatal():
-			n.config.Failed(n.store.Err())
+			n.config.Failed(n.WithWayOut(n.store.Err()))
 		case <-ctx.Done():
 		}
 	})

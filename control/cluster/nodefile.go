@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"suodi/control/lib/durable"
+	"suodi/raftstore"
 )
 
 // nodeFileName is the file that marks a data directory as that of a cluster's node. Without it, the
@@ -49,6 +51,27 @@ type nodeFile struct {
 	// Restoring says that a backup is being restored into the directory, which is
 	// incomplete until then.
 	Restoring bool `json:"restoring,omitempty"`
+	// Checksum is of the other fields; empty: an older program wrote the file.
+	Checksum string `json:"checksum,omitempty"`
+}
+
+// checksum returns what the field Checksum should be.
+func (f nodeFile) checksum() string {
+	f.Checksum = ""
+	data, _ := json.Marshal(f) // It has only strings and numbers.
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(data))
+}
+
+// parseNodeFile returns an error if the content is not what a node has written.
+func parseNodeFile(data []byte) (*nodeFile, error) {
+	f := &nodeFile{}
+	if err := json.Unmarshal(data, f); err != nil {
+		return nil, err
+	}
+	if f.Checksum != "" && f.Checksum != f.checksum() || f.NodeID == "" || f.Incarnation == "" {
+		return nil, errors.New("its content does not match its checksum")
+	}
+	return f, nil
 }
 
 // readNodeFile returns nil if the directory has no node file.
@@ -61,11 +84,11 @@ func readNodeFile(dir string) (*nodeFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &nodeFile{}
-	if err := json.Unmarshal(data, f); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+	f, err := parseNodeFile(data)
+	if err != nil {
+		return nil, withWayOut(&raftstore.DamageError{Path: path, Err: err}, "NODE")
 	}
-	if f.Format != nodeFileFormat || f.NodeID == "" || f.Incarnation == "" {
+	if f.Format != nodeFileFormat {
 		return nil, fmt.Errorf("%s has format %d, but this program supports %d", path, f.Format, nodeFileFormat)
 	}
 	if f.Restoring {
@@ -91,6 +114,7 @@ var errRestoring = errors.New("restoring a backup into this folder was interrupt
 
 func (f *nodeFile) write(dir string) error {
 	f.Format = nodeFileFormat
+	f.Checksum = f.checksum()
 	data, err := json.MarshalIndent(f, "", "  ")
 	if err != nil {
 		return err

@@ -162,6 +162,9 @@ func partition(batch []*proposal, match func(*proposal) bool) (matching, others 
 // commit appends a batch to the log as one entry; this node must lead. Proposals that were
 // validated against an older catalog fail with peer.ErrStaleCatalog.
 func (n *Node) commit(ctx context.Context, batch []*proposal) error {
+	if n.store.Distrusted() != nil { // It is about to hand over.
+		return raftstore.ErrNotLeader
+	}
 	if err := n.checkRoom(); err != nil {
 		return err
 	}
@@ -274,7 +277,12 @@ func (n *Node) whileLeads(ctx context.Context, address string) (context.Context,
 }
 
 // ReadIndex waits until this node has applied everything that was committed before the call.
-func (n *Node) ReadIndex(ctx context.Context) error { return n.reads.join(ctx) }
+func (n *Node) ReadIndex(ctx context.Context) error {
+	if err := n.store.Distrusted(); err != nil {
+		return err
+	}
+	return n.reads.join(ctx)
+}
 
 // confirmRead asks the leader for the read index and waits until this node has applied it.
 func (n *Node) confirmRead() error {

@@ -143,7 +143,7 @@ func restoreIdentity(config RestoreConfig, node, address string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
-	return viewOf(store, func(v *raftstore.View) error {
+	return withView(store.View, func(v *raftstore.View) error {
 		stored, err := state.Authority(v)
 		if err != nil || stored == nil {
 			return err

@@ -16,14 +16,14 @@ const (
 )
 
 // Standing says whether edges should follow this node. It is behind if it was removed or cut off from
-// the others, cannot apply changes, or does not know the cluster's time yet, which edges take from it. A
+// the others, cannot apply changes, has diverged, or does not know the cluster's time yet, which edges take from it. A
 // cluster's only voter never is, however long its machine was suspended.
 func (n *Node) Standing() feedpb.Standing {
 	only, leads, now := n.IsOnlyVoter(), n.Leads(), time.Now()
 	if n.keeping.behind(leads, n.store.Applied(), n.store.Contact(), now) && (!only || !leads) {
 		return feedpb.Standing_STANDING_BEHIND
 	}
-	if !n.clock.isKnown() {
+	if !n.clock.isKnown() || n.store.Distrusted() != nil {
 		return feedpb.Standing_STANDING_BEHIND
 	}
 	if n.disk.Load() != nil && !only {

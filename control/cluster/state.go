@@ -78,8 +78,14 @@ func (n *Node) ReadLocal(_ context.Context, read func(raftstore.Reader) error) e
 	return n.View(func(v *raftstore.View) error { return read(v) })
 }
 
-// OpenView returns a view of this node's state, which may be stale. The caller must close it.
-func (n *Node) OpenView() (*raftstore.View, error) { return n.store.View() }
+// OpenView returns a view of this node's state, which may be stale. The caller must close it. All that the node
+// serves is read through here, so it fails with ErrDiverged while the state is known to be wrong.
+func (n *Node) OpenView() (*raftstore.View, error) {
+	if err := n.store.Distrusted(); err != nil {
+		return nil, err
+	}
+	return n.store.View()
+}
 
 // WaitNext waits until this node has applied an entry after the given index.
 func (n *Node) WaitNext(ctx context.Context, applied uint64) error {
@@ -88,10 +94,10 @@ func (n *Node) WaitNext(ctx context.Context, applied uint64) error {
 }
 
 // View calls read with a view of this node's state, which may be stale.
-func (n *Node) View(read func(*raftstore.View) error) error { return viewOf(n.store, read) }
+func (n *Node) View(read func(*raftstore.View) error) error { return withView(n.OpenView, read) }
 
-func viewOf(store *raftstore.Store, read func(*raftstore.View) error) (err error) {
-	v, err := store.View()
+func withView(open func() (*raftstore.View, error), read func(*raftstore.View) error) (err error) {
+	v, err := open()
 	if err != nil {
 		return err
 	}

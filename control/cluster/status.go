@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"suodi/control/cluster/peer/peerpb"
 	"suodi/control/state"
 	"suodi/raftstore"
 )
@@ -54,10 +56,28 @@ type NodeStatus struct {
 	BackedUpUntil *time.Time `json:"backed_up_until,omitempty" doc:"Time up to which changes are backed up. Only for the node that makes the backups."`
 }
 
+// troubleOf returns what a node says is wrong with it; empty: nothing.
+func troubleOf(st *peerpb.StatusResponse) string {
+	return cmp.Or(st.GetError(), st.GetDispute(), st.GetSlowDisk())
+}
+
+// excuseFollowers stops counting followers as behind when it is their leader that keeps them waiting.
+func excuseFollowers(members []MemberHealth) {
+	leaderIsAtFault := slices.ContainsFunc(members, func(h MemberHealth) bool {
+		return h.ID == h.leader && (h.Status.GetSlowDisk() != "" || isUnreached(h.ID, members))
+	})
+	for _, h := range members {
+		if leaderIsAtFault && h.follows() {
+			h.Status.CatchingUp = false
+		}
+	}
+}
+
 func statusOf(h MemberHealth, leader string, applied uint64) NodeStatus {
 	s := NodeStatus{
-		ID: h.ID, Address: h.Address, Voter: h.Voter, Leader: h.ID == leader, Healthy: h.Healthy(),
-		State: "Unreachable", ContactMS: -1,
+		ID: h.ID, Address: h.Address, Voter: h.Voter, Leader: h.ID == leader,
+		Healthy: h.Healthy() && troubleOf(h.Status) == "",
+		State:   "Unreachable", ContactMS: -1,
 	}
 	st := h.Status
 	if st == nil {
@@ -67,7 +87,7 @@ func statusOf(h MemberHealth, leader string, applied uint64) NodeStatus {
 		return s
 	}
 	s.State, s.Version, s.Applied, s.API, s.Feed = st.GetState(), st.GetVersion(), st.GetApplied(), st.GetApi(), st.GetFeed()
-	s.Edges, s.Error = int(st.GetEdges()), st.GetError()
+	s.Edges, s.Error = int(st.GetEdges()), troubleOf(st)
 	s.CatchingUp = !s.Healthy && s.Error == "" && st.GetLeaderId() != "" && st.GetLeaderId() == h.leader
 	s.Behind = applied - min(applied, s.Applied)
 	if st.GetContact() >= 0 && !s.Leader {
@@ -96,6 +116,7 @@ func (n *Node) Describe(ctx context.Context) (*Status, error) {
 		return nil, err
 	}
 	health := n.Health(ctx)
+	excuseFollowers(health)
 	leader := ""
 	if len(health) > 0 { // a node that is joining knows no members yet
 		leader = health[0].leader
@@ -141,7 +162,7 @@ func (n *Node) hints(health []MemberHealth, wanted, voters, alive int, leader st
 		if h.Status != nil && latestVersionOf(h.Status) < n.config.LatestVersion {
 			hints = append(hints, fmt.Sprintf("node %s runs an older version: upgrade it; until then, some changes are rejected", h.ID))
 		}
-		if why := h.Status.GetError(); why != "" {
+		if why := troubleOf(h.Status); why != "" {
 			hints = append(hints, fmt.Sprintf("node %s reports an error: %s", h.ID, why))
 		}
 		for _, problem := range h.Status.GetProblems() {
@@ -188,11 +209,12 @@ func cutOff(to MemberHealth, health []MemberHealth, self string, silent bool) (f
 }
 
 // Backup returns a backup of the cluster's current state and its size in bytes. The caller
-// must close it.
+// must close it. The state is compared with the other nodes' first.
 func (n *Node) Backup(ctx context.Context) (io.ReadCloser, int64, error) {
 	if err := n.ReadIndex(ctx); err != nil {
 		return nil, 0, err
 	}
+	n.comparer.compare(ctx)
 	return n.store.Backup()
 }
 

@@ -121,6 +121,9 @@ func (l *Leader) ensureToken(r raftstore.Reader) ([]*statepb.Operation, error) {
 		l.token = old
 	default:
 		l.token = auth.NewToken()
+		if len(data) > 0 {
+			l.config.Logger.Warn("the file does not hold a valid admin token, so it gets a new one, which replaces the old", "file", path)
+		}
 	}
 	if l.token != old {
 		// Written first: a valid token that nobody knows is worse than a known

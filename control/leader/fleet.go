@@ -81,7 +81,8 @@ func (k *fleetKeeper) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	connected, left := k.node.ListEdges()
+	census := k.node.Census()
+	connected, left := census.Edges, census.Left
 	now := k.node.Now()
 	news := k.fleet.compare(known, connected, left, now)
 	if len(news.GetGone()) > 0 { // perhaps by this node's clock alone

@@ -29,6 +29,8 @@ type Backend interface {
 	ReadLocal(ctx context.Context, read func(raftstore.Reader) error) error
 	// Edges lists the connected edges.
 	Edges() []feed.Edge
+	// Census lists them, too, and says which nodes could not be asked for theirs.
+	Census() feed.Census
 	// Fleet returns the revision of the last change that is sent to edges, and a channel
 	// that is closed when the result of Edges has changed.
 	Fleet() (head link.Revision, changed <-chan struct{}, err error)

@@ -98,7 +98,7 @@ func FromError(err error, features ...ProblemFunc) *huma.ErrorModel {
 func isUnavailable(err error) bool {
 	causes := []error{
 		raftstore.ErrNotLeader, raftstore.ErrClosed, raftstore.ErrHalted, raftstore.ErrHung,
-		peer.ErrUnreachable, context.DeadlineExceeded,
+		cluster.ErrDiverged, peer.ErrUnreachable, context.DeadlineExceeded,
 	}
 	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }

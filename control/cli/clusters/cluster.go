@@ -80,8 +80,9 @@ func statusCommand(c *command.Line) *cobra.Command {
 	return &cobra.Command{
 		Use: "status", Short: "Show the control nodes and any problems", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
 		Long: `Show the control nodes, and everything that needs attention. The command fails if there is
-no leader, or a control node is broken: it does not respond, its disk is full or hangs, or its
-clock is wrong. With --json, it succeeds whenever it gets an answer.`,
+no leader, or a control node is broken: it does not respond, its disk is full, slow or hangs,
+its state differs from the others', or its clock is wrong. With --json, it succeeds whenever it
+gets an answer.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			status, got, err := command.Get(cmd.Context(), c, (*client.Client).GetCluster)
 			if err := printCluster(c)(status, got, err); err != nil || c.JSON {

@@ -92,8 +92,13 @@ func showEdges(c *command.Line, fleet *client.Fleet) error {
 		}
 		c.Say("certificate of %s (%s): %s", cert.Name, cert.State, why)
 	}
+	if len(fleet.SilentNodes) > 0 {
+		c.Say("%s", unlisted(fleet))
+	}
 	if len(fleet.Edges)+len(fleet.Lost) == 0 {
-		c.Say("no edge is connected; start one with `suodi dev`, or with suodi-edge --upstream and the feed's address")
+		if len(fleet.SilentNodes) == 0 {
+			c.Say("no edge is connected; start one with `suodi dev`, or with suodi-edge --upstream and the feed's address")
+		}
 		return nil
 	}
 	var rows [][]string

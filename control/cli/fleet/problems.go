@@ -14,7 +14,9 @@ func Problems(fleet *client.Fleet) (found []doctor.Finding) {
 	find := func(where, what, mend string) {
 		found = append(found, doctor.Finding{Where: where, What: what, Mend: mend})
 	}
-	if len(fleet.Edges) == 0 {
+	if len(fleet.SilentNodes) > 0 {
+		find("edges", unlisted(fleet), "see `suodi cluster status`")
+	} else if len(fleet.Edges) == 0 {
 		find("edges", "no edge is connected", "start suodi-edge with --upstream; its log says why it cannot connect")
 	}
 	versions, slower := map[string]bool{}, []string{}
@@ -49,4 +51,10 @@ func Problems(fleet *client.Fleet) (found []doctor.Finding) {
 		find("certificate "+cert.Name, cert.State, "`suodi certificate show "+cert.Name+"` says what to do")
 	}
 	return found
+}
+
+// unlisted says which control nodes' edges a fleet lacks.
+func unlisted(fleet *client.Fleet) string {
+	nodes := output.Printable(strings.Join(fleet.SilentNodes, ", "))
+	return "edges that follow " + nodes + " are not listed, because there was no response from there"
 }

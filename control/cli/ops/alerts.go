@@ -56,6 +56,16 @@ var alerts = []alert{
 		summary: "the disk of {{ $labels.instance }} is not responding",
 	},
 	{
+		name: "SuodiDiskSlow", severity: "ticket", wait: "10s", run: "suodi cluster status",
+		when:    `suodi_raftstore_disk_slow == 1`,
+		summary: "writes to the disk of {{ $labels.instance }} keep taking seconds",
+	},
+	{
+		name: "SuodiStateDiffers", severity: "page", wait: "0s", run: "suodi cluster status",
+		when:    `max by (node) (suodi_state_diverged) == 1 or suodi_state_disputed == 1`,
+		summary: "the state of {{ or $labels.node $labels.instance }} differs from that of other control nodes",
+	},
+	{
 		name: "SuodiClockWrong", severity: "ticket", wait: "1m", run: "suodi cluster status",
 		when:    `suodi_clock_skew_seconds > 3`,
 		summary: "the clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off the cluster's time",

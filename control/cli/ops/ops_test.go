@@ -81,6 +81,8 @@ func TestClusterAlertsFire(t *testing.T) {
 		`suodi_raftstore_is_leader`:                                      {"1x4500", "0x4500"},
 		`suodi_node_ready`:                                               {"1x4500", "0x4500"},
 		`suodi_raftstore_disk_hung`:                                      {"0x4500", "1x4500"},
+		`suodi_raftstore_disk_slow`:                                      {"0x4500", "1x4500"},
+		`suodi_state_diverged`:                                           {"0x4500", "1x4500"},
 		`suodi_clock_skew_seconds`:                                       {"0.2x4500", "7200x4500"},
 		`suodi_cluster_time_seconds`:                                     {"1+60x4500", "7200+60x4500"},
 		`suodi_edge_table_whole`:                                         {"1x4500", "0x4500"},

@@ -234,3 +234,15 @@ func (p *Pool) ClickFiles(ctx context.Context, address, name string, offset uint
 	got, err := c.ClickFiles(ctx, &peerpb.ClickFilesRequest{Name: name, Offset: offset})
 	return got, fromStatus(err, false)
 }
+
+// Digest asks a node for a hash of its state at an entry. Older nodes have none.
+func (p *Pool) Digest(
+	ctx context.Context, address string, request *peerpb.DigestRequest,
+) (*peerpb.DigestResponse, error) {
+	c, err := p.client(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	got, err := c.Digest(ctx, request)
+	return got, fromStatus(err, false)
+}

@@ -43,6 +43,8 @@ type Node interface {
 	SealingKey(key []byte) ([]byte, error)
 	// ClickFiles lists the node's files of single clicks, or returns a part of the one with a name.
 	ClickFiles(name string, offset uint64) (*peerpb.ClickFilesResponse, error)
+	// Digest returns a hash of the node's state at an entry.
+	Digest(ctx context.Context, request *peerpb.DigestRequest) (*peerpb.DigestResponse, error)
 }
 
 const (
@@ -134,6 +136,11 @@ func (s *server) SealingKey(_ context.Context, r *peerpb.SealingKeyRequest) (*pe
 
 func (s *server) ClickFiles(_ context.Context, r *peerpb.ClickFilesRequest) (*peerpb.ClickFilesResponse, error) {
 	answer, err := s.node.ClickFiles(r.GetName(), r.GetOffset())
+	return answer, toStatus(err)
+}
+
+func (s *server) Digest(ctx context.Context, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
+	answer, err := s.node.Digest(ctx, r)
 	return answer, toStatus(err)
 }
 

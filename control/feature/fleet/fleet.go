@@ -65,6 +65,8 @@ type fleetBody struct {
 	Edges []edgeBody `json:"edges" doc:"The edges connected to any node of the cluster that responds, directly or through relays, sorted by id."`
 	Lost  []lostEdge `json:"lost" doc:"Edges that disappeared without being shut down properly, sorted by id. They are listed until they return or are removed, for 30 days at most."`
 
+	SilentNodes []string `json:"silent_nodes,omitempty" doc:"Control nodes that did not respond. Edges that are connected to them are missing from the list."`
+
 	Workers []workerBody `json:"workers" doc:"The edges that run as WebAssembly in somebody else's runtime, sorted by name. They follow changes within seconds, and are not waited for."`
 }
 
@@ -139,7 +141,8 @@ func (s *Service) readFleet(ctx context.Context) (*fleetBody, <-chan struct{}, e
 	if err != nil {
 		return nil, nil, err
 	}
-	connected := s.Backend.Edges()
+	census := s.Backend.Census()
+	connected := census.Edges
 	workers, err := s.readWorkers(ctx, s.Backend.ReadLocal, connected)
 	if err != nil {
 		return nil, nil, err
@@ -156,6 +159,7 @@ func (s *Service) readFleet(ctx context.Context) (*fleetBody, <-chan struct{}, e
 		Edges:        []edgeBody{},
 		Lost:         slices.DeleteFunc(lost, isBack),
 		Workers:      workers,
+		SilentNodes:  census.Silent,
 	}
 	now := time.Now()
 	for _, edge := range connected {

@@ -169,6 +169,9 @@ func (c *Cluster) Closing() <-chan struct{} { return c.closing.Done() }
 // Edges lists the edges that follow the cluster through Dial.
 func (c *Cluster) Edges() []feed.Edge { return c.edges.server.Edges() }
 
+// Census implements endpoint.Backend.
+func (c *Cluster) Census() feed.Census { return feed.Census{Edges: c.Edges()} }
+
 // Fleet returns the revision of the last change for edges, and a channel that is closed when the
 // result of Edges has changed.
 func (c *Cluster) Fleet() (head link.Revision, changed <-chan struct{}, err error) {

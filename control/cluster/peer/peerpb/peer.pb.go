@@ -25,6 +25,134 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type DigestRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"` // of the entry
+	From          []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`    // the key at which the stretch begins that the hash covers
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DigestRequest) Reset() {
+	*x = DigestRequest{}
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DigestRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DigestRequest) ProtoMessage() {}
+
+func (x *DigestRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DigestRequest.ProtoReflect.Descriptor instead.
+func (*DigestRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *DigestRequest) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *DigestRequest) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+type DigestResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`   // of the last entry that the state had
+	Passed        bool                   `protobuf:"varint,2,opt,name=passed,proto3" json:"passed,omitempty"` // the state is beyond the requested entry, so there is no hash
+	Hash          uint64                 `protobuf:"fixed64,3,opt,name=hash,proto3" json:"hash,omitempty"`
+	Next          []byte                 `protobuf:"bytes,4,opt,name=next,proto3" json:"next,omitempty"`          // the key at which the next stretch begins; empty: this was the last
+	Diverged      bool                   `protobuf:"varint,5,opt,name=diverged,proto3" json:"diverged,omitempty"` // a majority has found the node's state wrong, so it is not a witness against others
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DigestResponse) Reset() {
+	*x = DigestResponse{}
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DigestResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DigestResponse) ProtoMessage() {}
+
+func (x *DigestResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DigestResponse.ProtoReflect.Descriptor instead.
+func (*DigestResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *DigestResponse) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *DigestResponse) GetPassed() bool {
+	if x != nil {
+		return x.Passed
+	}
+	return false
+}
+
+func (x *DigestResponse) GetHash() uint64 {
+	if x != nil {
+		return x.Hash
+	}
+	return 0
+}
+
+func (x *DigestResponse) GetNext() []byte {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
+func (x *DigestResponse) GetDiverged() bool {
+	if x != nil {
+		return x.Diverged
+	}
+	return false
+}
+
 type ClickFilesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"` // empty: lists them
@@ -35,7 +163,7 @@ type ClickFilesRequest struct {
 
 func (x *ClickFilesRequest) Reset() {
 	*x = ClickFilesRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[0]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -47,7 +175,7 @@ func (x *ClickFilesRequest) String() string {
 func (*ClickFilesRequest) ProtoMessage() {}
 
 func (x *ClickFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[0]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -60,7 +188,7 @@ func (x *ClickFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickFilesRequest.ProtoReflect.Descriptor instead.
 func (*ClickFilesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{0}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *ClickFilesRequest) GetName() string {
@@ -87,7 +215,7 @@ type ClickFilesResponse struct {
 
 func (x *ClickFilesResponse) Reset() {
 	*x = ClickFilesResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[1]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -99,7 +227,7 @@ func (x *ClickFilesResponse) String() string {
 func (*ClickFilesResponse) ProtoMessage() {}
 
 func (x *ClickFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[1]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -112,7 +240,7 @@ func (x *ClickFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickFilesResponse.ProtoReflect.Descriptor instead.
 func (*ClickFilesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{1}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ClickFilesResponse) GetFiles() []*ClickFile {
@@ -140,7 +268,7 @@ type ClickFile struct {
 
 func (x *ClickFile) Reset() {
 	*x = ClickFile{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[2]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -152,7 +280,7 @@ func (x *ClickFile) String() string {
 func (*ClickFile) ProtoMessage() {}
 
 func (x *ClickFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[2]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -165,7 +293,7 @@ func (x *ClickFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickFile.ProtoReflect.Descriptor instead.
 func (*ClickFile) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{2}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ClickFile) GetName() string {
@@ -199,7 +327,7 @@ type CollectRequest struct {
 
 func (x *CollectRequest) Reset() {
 	*x = CollectRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[3]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -211,7 +339,7 @@ func (x *CollectRequest) String() string {
 func (*CollectRequest) ProtoMessage() {}
 
 func (x *CollectRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[3]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -224,7 +352,7 @@ func (x *CollectRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CollectRequest.ProtoReflect.Descriptor instead.
 func (*CollectRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{3}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *CollectRequest) GetEdge() string {
@@ -250,7 +378,7 @@ type CollectResponse struct {
 
 func (x *CollectResponse) Reset() {
 	*x = CollectResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[4]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -262,7 +390,7 @@ func (x *CollectResponse) String() string {
 func (*CollectResponse) ProtoMessage() {}
 
 func (x *CollectResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[4]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -275,7 +403,7 @@ func (x *CollectResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CollectResponse.ProtoReflect.Descriptor instead.
 func (*CollectResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{4}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *CollectResponse) GetReceipt() *feedpb.ClickReceipt {
@@ -294,7 +422,7 @@ type SealingKeyRequest struct {
 
 func (x *SealingKeyRequest) Reset() {
 	*x = SealingKeyRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[5]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -306,7 +434,7 @@ func (x *SealingKeyRequest) String() string {
 func (*SealingKeyRequest) ProtoMessage() {}
 
 func (x *SealingKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[5]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -319,7 +447,7 @@ func (x *SealingKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SealingKeyRequest.ProtoReflect.Descriptor instead.
 func (*SealingKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{5}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SealingKeyRequest) GetKey() []byte {
@@ -338,7 +466,7 @@ type SealingKeyResponse struct {
 
 func (x *SealingKeyResponse) Reset() {
 	*x = SealingKeyResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[6]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -350,7 +478,7 @@ func (x *SealingKeyResponse) String() string {
 func (*SealingKeyResponse) ProtoMessage() {}
 
 func (x *SealingKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[6]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -363,7 +491,7 @@ func (x *SealingKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SealingKeyResponse.ProtoReflect.Descriptor instead.
 func (*SealingKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{6}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SealingKeyResponse) GetKey() []byte {
@@ -382,7 +510,7 @@ type ProposeRequest struct {
 
 func (x *ProposeRequest) Reset() {
 	*x = ProposeRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[7]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -394,7 +522,7 @@ func (x *ProposeRequest) String() string {
 func (*ProposeRequest) ProtoMessage() {}
 
 func (x *ProposeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[7]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -407,7 +535,7 @@ func (x *ProposeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeRequest.ProtoReflect.Descriptor instead.
 func (*ProposeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{7}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ProposeRequest) GetProposals() []*Proposal {
@@ -434,7 +562,7 @@ type Proposal struct {
 
 func (x *Proposal) Reset() {
 	*x = Proposal{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[8]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -446,7 +574,7 @@ func (x *Proposal) String() string {
 func (*Proposal) ProtoMessage() {}
 
 func (x *Proposal) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[8]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -459,7 +587,7 @@ func (x *Proposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proposal.ProtoReflect.Descriptor instead.
 func (*Proposal) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{8}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Proposal) GetCommand() []byte {
@@ -506,7 +634,7 @@ type ProposeResponse struct {
 
 func (x *ProposeResponse) Reset() {
 	*x = ProposeResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[9]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -518,7 +646,7 @@ func (x *ProposeResponse) String() string {
 func (*ProposeResponse) ProtoMessage() {}
 
 func (x *ProposeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[9]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -531,7 +659,7 @@ func (x *ProposeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeResponse.ProtoReflect.Descriptor instead.
 func (*ProposeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{9}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ProposeResponse) GetAnswers() []*Answer {
@@ -554,7 +682,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[10]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -566,7 +694,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[10]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -579,7 +707,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{10}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Answer) GetResult() []byte {
@@ -618,7 +746,7 @@ type ReadIndexRequest struct {
 
 func (x *ReadIndexRequest) Reset() {
 	*x = ReadIndexRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[11]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -630,7 +758,7 @@ func (x *ReadIndexRequest) String() string {
 func (*ReadIndexRequest) ProtoMessage() {}
 
 func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[11]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -643,7 +771,7 @@ func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
 func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{11}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{13}
 }
 
 type ReadIndexResponse struct {
@@ -656,7 +784,7 @@ type ReadIndexResponse struct {
 
 func (x *ReadIndexResponse) Reset() {
 	*x = ReadIndexResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[12]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -668,7 +796,7 @@ func (x *ReadIndexResponse) String() string {
 func (*ReadIndexResponse) ProtoMessage() {}
 
 func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[12]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -681,7 +809,7 @@ func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexResponse.ProtoReflect.Descriptor instead.
 func (*ReadIndexResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{12}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReadIndexResponse) GetIndex() uint64 {
@@ -710,7 +838,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[13]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -722,7 +850,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[13]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -735,7 +863,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{13}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *JoinRequest) GetNodeId() string {
@@ -776,7 +904,7 @@ type JoinResponse struct {
 
 func (x *JoinResponse) Reset() {
 	*x = JoinResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[14]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -788,7 +916,7 @@ func (x *JoinResponse) String() string {
 func (*JoinResponse) ProtoMessage() {}
 
 func (x *JoinResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[14]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -801,7 +929,7 @@ func (x *JoinResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinResponse.ProtoReflect.Descriptor instead.
 func (*JoinResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{14}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *JoinResponse) GetClusterId() string {
@@ -832,7 +960,7 @@ type ChangeRequest struct {
 
 func (x *ChangeRequest) Reset() {
 	*x = ChangeRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[15]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -844,7 +972,7 @@ func (x *ChangeRequest) String() string {
 func (*ChangeRequest) ProtoMessage() {}
 
 func (x *ChangeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[15]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -857,7 +985,7 @@ func (x *ChangeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRequest.ProtoReflect.Descriptor instead.
 func (*ChangeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{15}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ChangeRequest) GetChange() isChangeRequest_Change {
@@ -924,7 +1052,7 @@ type ChangeResponse struct {
 
 func (x *ChangeResponse) Reset() {
 	*x = ChangeResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[16]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -936,7 +1064,7 @@ func (x *ChangeResponse) String() string {
 func (*ChangeResponse) ProtoMessage() {}
 
 func (x *ChangeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[16]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -949,7 +1077,7 @@ func (x *ChangeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeResponse.ProtoReflect.Descriptor instead.
 func (*ChangeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{16}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{18}
 }
 
 type StatusRequest struct {
@@ -960,7 +1088,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[17]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -972,7 +1100,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[17]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -985,7 +1113,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{17}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{19}
 }
 
 type StatusResponse struct {
@@ -1017,13 +1145,16 @@ type StatusResponse struct {
 	CommitTime     int64                  `protobuf:"varint,828,opt,name=commit_time,json=commitTime,proto3" json:"commit_time,omitempty"`          // nanoseconds that changes took lately, while it led
 	WaitingEvents  uint64                 `protobuf:"varint,829,opt,name=waiting_events,json=waitingEvents,proto3" json:"waiting_events,omitempty"` // for webhooks; only the leader knows them
 	BackedUp       int64                  `protobuf:"varint,830,opt,name=backed_up,json=backedUp,proto3" json:"backed_up,omitempty"`                // until when changes are backed up, seconds since 1970-01-01 UTC; 0: another node makes the backups
+	SlowDisk       string                 `protobuf:"bytes,831,opt,name=slow_disk,json=slowDisk,proto3" json:"slow_disk,omitempty"`                 // says that its disk is slow; empty: it is not
+	Dispute        string                 `protobuf:"bytes,832,opt,name=dispute,proto3" json:"dispute,omitempty"`                                   // says whose state differs from its own, while no majority decides; empty: none does
+	Diverged       bool                   `protobuf:"varint,833,opt,name=diverged,proto3" json:"diverged,omitempty"`                                // a majority has another state
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[18]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1166,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[18]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1048,7 +1179,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{18}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *StatusResponse) GetNodeId() string {
@@ -1240,6 +1371,27 @@ func (x *StatusResponse) GetBackedUp() int64 {
 	return 0
 }
 
+func (x *StatusResponse) GetSlowDisk() string {
+	if x != nil {
+		return x.SlowDisk
+	}
+	return ""
+}
+
+func (x *StatusResponse) GetDispute() string {
+	if x != nil {
+		return x.Dispute
+	}
+	return ""
+}
+
+func (x *StatusResponse) GetDiverged() bool {
+	if x != nil {
+		return x.Diverged
+	}
+	return false
+}
+
 type EdgesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1248,7 +1400,7 @@ type EdgesRequest struct {
 
 func (x *EdgesRequest) Reset() {
 	*x = EdgesRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[19]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1412,7 @@ func (x *EdgesRequest) String() string {
 func (*EdgesRequest) ProtoMessage() {}
 
 func (x *EdgesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[19]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1273,7 +1425,7 @@ func (x *EdgesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EdgesRequest.ProtoReflect.Descriptor instead.
 func (*EdgesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{19}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{21}
 }
 
 type EdgesResponse struct {
@@ -1287,7 +1439,7 @@ type EdgesResponse struct {
 
 func (x *EdgesResponse) Reset() {
 	*x = EdgesResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[20]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1299,7 +1451,7 @@ func (x *EdgesResponse) String() string {
 func (*EdgesResponse) ProtoMessage() {}
 
 func (x *EdgesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[20]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1312,7 +1464,7 @@ func (x *EdgesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EdgesResponse.ProtoReflect.Descriptor instead.
 func (*EdgesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{20}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *EdgesResponse) GetEdges() [][]byte {
@@ -1338,7 +1490,7 @@ type WaitEdgesRequest struct {
 
 func (x *WaitEdgesRequest) Reset() {
 	*x = WaitEdgesRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[21]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1350,7 +1502,7 @@ func (x *WaitEdgesRequest) String() string {
 func (*WaitEdgesRequest) ProtoMessage() {}
 
 func (x *WaitEdgesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[21]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1363,7 +1515,7 @@ func (x *WaitEdgesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitEdgesRequest.ProtoReflect.Descriptor instead.
 func (*WaitEdgesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{21}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *WaitEdgesRequest) GetRevision() *feedpb.Revision {
@@ -1382,7 +1534,7 @@ type WaitEdgesResponse struct {
 
 func (x *WaitEdgesResponse) Reset() {
 	*x = WaitEdgesResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[22]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1546,7 @@ func (x *WaitEdgesResponse) String() string {
 func (*WaitEdgesResponse) ProtoMessage() {}
 
 func (x *WaitEdgesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[22]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1407,7 +1559,7 @@ func (x *WaitEdgesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitEdgesResponse.ProtoReflect.Descriptor instead.
 func (*WaitEdgesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{22}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *WaitEdgesResponse) GetBehind() []string {
@@ -1427,7 +1579,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[23]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1439,7 +1591,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[23]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1452,7 +1604,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{23}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AskRequest) GetEdge() string {
@@ -1479,7 +1631,7 @@ type AskResponse struct {
 
 func (x *AskResponse) Reset() {
 	*x = AskResponse{}
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[24]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1491,7 +1643,7 @@ func (x *AskResponse) String() string {
 func (*AskResponse) ProtoMessage() {}
 
 func (x *AskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[24]
+	mi := &file_cluster_peer_peerpb_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1504,7 +1656,7 @@ func (x *AskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskResponse.ProtoReflect.Descriptor instead.
 func (*AskResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{24}
+	return file_cluster_peer_peerpb_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *AskResponse) GetAnswer() *feedpb.Answer {
@@ -1525,7 +1677,16 @@ var File_cluster_peer_peerpb_peer_proto protoreflect.FileDescriptor
 
 const file_cluster_peer_peerpb_peer_proto_rawDesc = "" +
 	"\n" +
-	"\x1ecluster/peer/peerpb/peer.proto\x12\rsuodi.peer.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"?\n" +
+	"\x1ecluster/peer/peerpb/peer.proto\x12\rsuodi.peer.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"9\n" +
+	"\rDigestRequest\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\fR\x04from\"\x82\x01\n" +
+	"\x0eDigestResponse\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x16\n" +
+	"\x06passed\x18\x02 \x01(\bR\x06passed\x12\x12\n" +
+	"\x04hash\x18\x03 \x01(\x06R\x04hash\x12\x12\n" +
+	"\x04next\x18\x04 \x01(\fR\x04next\x12\x1a\n" +
+	"\bdiverged\x18\x05 \x01(\bR\bdiverged\"?\n" +
 	"\x11ClickFilesRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\"X\n" +
@@ -1581,7 +1742,7 @@ const file_cluster_peer_peerpb_peer_proto_rawDesc = "" +
 	"\x06voters\x18\x03 \x01(\rH\x00R\x06votersB\b\n" +
 	"\x06change\"\x10\n" +
 	"\x0eChangeResponse\"\x0f\n" +
-	"\rStatusRequest\"\xa2\x06\n" +
+	"\rStatusRequest\"\xf8\x06\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x14\n" +
@@ -1613,7 +1774,10 @@ const file_cluster_peer_peerpb_peer_proto_rawDesc = "" +
 	"\vcommit_time\x18\xbc\x06 \x01(\x03R\n" +
 	"commitTime\x12&\n" +
 	"\x0ewaiting_events\x18\xbd\x06 \x01(\x04R\rwaitingEvents\x12\x1c\n" +
-	"\tbacked_up\x18\xbe\x06 \x01(\x03R\bbackedUpB\x0f\n" +
+	"\tbacked_up\x18\xbe\x06 \x01(\x03R\bbackedUp\x12\x1c\n" +
+	"\tslow_disk\x18\xbf\x06 \x01(\tR\bslowDisk\x12\x19\n" +
+	"\adispute\x18\xc0\x06 \x01(\tR\adispute\x12\x1b\n" +
+	"\bdiverged\x18\xc1\x06 \x01(\bR\bdivergedB\x0f\n" +
 	"\r_cluster_time\"\x0e\n" +
 	"\fEdgesRequest\":\n" +
 	"\rEdgesResponse\x12\x14\n" +
@@ -1629,7 +1793,7 @@ const file_cluster_peer_peerpb_peer_proto_rawDesc = "" +
 	"\x03ask\x18\x02 \x01(\v2\x12.suodi.feed.v1.AskR\x03ask\"V\n" +
 	"\vAskResponse\x12-\n" +
 	"\x06answer\x18\x01 \x01(\v2\x15.suodi.feed.v1.AnswerR\x06answer\x12\x18\n" +
-	"\arefused\x18\x02 \x01(\tR\arefused2\xb1\x06\n" +
+	"\arefused\x18\x02 \x01(\tR\arefused2\xf8\x06\n" +
 	"\x04Peer\x12H\n" +
 	"\aPropose\x12\x1d.suodi.peer.v1.ProposeRequest\x1a\x1e.suodi.peer.v1.ProposeResponse\x12N\n" +
 	"\tReadIndex\x12\x1f.suodi.peer.v1.ReadIndexRequest\x1a .suodi.peer.v1.ReadIndexResponse\x12?\n" +
@@ -1643,7 +1807,8 @@ const file_cluster_peer_peerpb_peer_proto_rawDesc = "" +
 	"\n" +
 	"SealingKey\x12 .suodi.peer.v1.SealingKeyRequest\x1a!.suodi.peer.v1.SealingKeyResponse\x12Q\n" +
 	"\n" +
-	"ClickFiles\x12 .suodi.peer.v1.ClickFilesRequest\x1a!.suodi.peer.v1.ClickFilesResponseB#Z!suodi/control/cluster/peer/peerpbb\x06proto3"
+	"ClickFiles\x12 .suodi.peer.v1.ClickFilesRequest\x1a!.suodi.peer.v1.ClickFilesResponse\x12E\n" +
+	"\x06Digest\x12\x1c.suodi.peer.v1.DigestRequest\x1a\x1d.suodi.peer.v1.DigestResponseB#Z!suodi/control/cluster/peer/peerpbb\x06proto3"
 
 var (
 	file_cluster_peer_peerpb_peer_proto_rawDescOnce sync.Once
@@ -1657,72 +1822,76 @@ func file_cluster_peer_peerpb_peer_proto_rawDescGZIP() []byte {
 	return file_cluster_peer_peerpb_peer_proto_rawDescData
 }
 
-var file_cluster_peer_peerpb_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_cluster_peer_peerpb_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_cluster_peer_peerpb_peer_proto_goTypes = []any{
-	(*ClickFilesRequest)(nil),   // 0: suodi.peer.v1.ClickFilesRequest
-	(*ClickFilesResponse)(nil),  // 1: suodi.peer.v1.ClickFilesResponse
-	(*ClickFile)(nil),           // 2: suodi.peer.v1.ClickFile
-	(*CollectRequest)(nil),      // 3: suodi.peer.v1.CollectRequest
-	(*CollectResponse)(nil),     // 4: suodi.peer.v1.CollectResponse
-	(*SealingKeyRequest)(nil),   // 5: suodi.peer.v1.SealingKeyRequest
-	(*SealingKeyResponse)(nil),  // 6: suodi.peer.v1.SealingKeyResponse
-	(*ProposeRequest)(nil),      // 7: suodi.peer.v1.ProposeRequest
-	(*Proposal)(nil),            // 8: suodi.peer.v1.Proposal
-	(*ProposeResponse)(nil),     // 9: suodi.peer.v1.ProposeResponse
-	(*Answer)(nil),              // 10: suodi.peer.v1.Answer
-	(*ReadIndexRequest)(nil),    // 11: suodi.peer.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),   // 12: suodi.peer.v1.ReadIndexResponse
-	(*JoinRequest)(nil),         // 13: suodi.peer.v1.JoinRequest
-	(*JoinResponse)(nil),        // 14: suodi.peer.v1.JoinResponse
-	(*ChangeRequest)(nil),       // 15: suodi.peer.v1.ChangeRequest
-	(*ChangeResponse)(nil),      // 16: suodi.peer.v1.ChangeResponse
-	(*StatusRequest)(nil),       // 17: suodi.peer.v1.StatusRequest
-	(*StatusResponse)(nil),      // 18: suodi.peer.v1.StatusResponse
-	(*EdgesRequest)(nil),        // 19: suodi.peer.v1.EdgesRequest
-	(*EdgesResponse)(nil),       // 20: suodi.peer.v1.EdgesResponse
-	(*WaitEdgesRequest)(nil),    // 21: suodi.peer.v1.WaitEdgesRequest
-	(*WaitEdgesResponse)(nil),   // 22: suodi.peer.v1.WaitEdgesResponse
-	(*AskRequest)(nil),          // 23: suodi.peer.v1.AskRequest
-	(*AskResponse)(nil),         // 24: suodi.peer.v1.AskResponse
-	(*feedpb.ClickBatch)(nil),   // 25: suodi.feed.v1.ClickBatch
-	(*feedpb.ClickReceipt)(nil), // 26: suodi.feed.v1.ClickReceipt
-	(*feedpb.Revision)(nil),     // 27: suodi.feed.v1.Revision
-	(*feedpb.Ask)(nil),          // 28: suodi.feed.v1.Ask
-	(*feedpb.Answer)(nil),       // 29: suodi.feed.v1.Answer
+	(*DigestRequest)(nil),       // 0: suodi.peer.v1.DigestRequest
+	(*DigestResponse)(nil),      // 1: suodi.peer.v1.DigestResponse
+	(*ClickFilesRequest)(nil),   // 2: suodi.peer.v1.ClickFilesRequest
+	(*ClickFilesResponse)(nil),  // 3: suodi.peer.v1.ClickFilesResponse
+	(*ClickFile)(nil),           // 4: suodi.peer.v1.ClickFile
+	(*CollectRequest)(nil),      // 5: suodi.peer.v1.CollectRequest
+	(*CollectResponse)(nil),     // 6: suodi.peer.v1.CollectResponse
+	(*SealingKeyRequest)(nil),   // 7: suodi.peer.v1.SealingKeyRequest
+	(*SealingKeyResponse)(nil),  // 8: suodi.peer.v1.SealingKeyResponse
+	(*ProposeRequest)(nil),      // 9: suodi.peer.v1.ProposeRequest
+	(*Proposal)(nil),            // 10: suodi.peer.v1.Proposal
+	(*ProposeResponse)(nil),     // 11: suodi.peer.v1.ProposeResponse
+	(*Answer)(nil),              // 12: suodi.peer.v1.Answer
+	(*ReadIndexRequest)(nil),    // 13: suodi.peer.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),   // 14: suodi.peer.v1.ReadIndexResponse
+	(*JoinRequest)(nil),         // 15: suodi.peer.v1.JoinRequest
+	(*JoinResponse)(nil),        // 16: suodi.peer.v1.JoinResponse
+	(*ChangeRequest)(nil),       // 17: suodi.peer.v1.ChangeRequest
+	(*ChangeResponse)(nil),      // 18: suodi.peer.v1.ChangeResponse
+	(*StatusRequest)(nil),       // 19: suodi.peer.v1.StatusRequest
+	(*StatusResponse)(nil),      // 20: suodi.peer.v1.StatusResponse
+	(*EdgesRequest)(nil),        // 21: suodi.peer.v1.EdgesRequest
+	(*EdgesResponse)(nil),       // 22: suodi.peer.v1.EdgesResponse
+	(*WaitEdgesRequest)(nil),    // 23: suodi.peer.v1.WaitEdgesRequest
+	(*WaitEdgesResponse)(nil),   // 24: suodi.peer.v1.WaitEdgesResponse
+	(*AskRequest)(nil),          // 25: suodi.peer.v1.AskRequest
+	(*AskResponse)(nil),         // 26: suodi.peer.v1.AskResponse
+	(*feedpb.ClickBatch)(nil),   // 27: suodi.feed.v1.ClickBatch
+	(*feedpb.ClickReceipt)(nil), // 28: suodi.feed.v1.ClickReceipt
+	(*feedpb.Revision)(nil),     // 29: suodi.feed.v1.Revision
+	(*feedpb.Ask)(nil),          // 30: suodi.feed.v1.Ask
+	(*feedpb.Answer)(nil),       // 31: suodi.feed.v1.Answer
 }
 var file_cluster_peer_peerpb_peer_proto_depIdxs = []int32{
-	2,  // 0: suodi.peer.v1.ClickFilesResponse.files:type_name -> suodi.peer.v1.ClickFile
-	25, // 1: suodi.peer.v1.CollectRequest.batch:type_name -> suodi.feed.v1.ClickBatch
-	26, // 2: suodi.peer.v1.CollectResponse.receipt:type_name -> suodi.feed.v1.ClickReceipt
-	8,  // 3: suodi.peer.v1.ProposeRequest.proposals:type_name -> suodi.peer.v1.Proposal
-	10, // 4: suodi.peer.v1.ProposeResponse.answers:type_name -> suodi.peer.v1.Answer
-	27, // 5: suodi.peer.v1.WaitEdgesRequest.revision:type_name -> suodi.feed.v1.Revision
-	28, // 6: suodi.peer.v1.AskRequest.ask:type_name -> suodi.feed.v1.Ask
-	29, // 7: suodi.peer.v1.AskResponse.answer:type_name -> suodi.feed.v1.Answer
-	7,  // 8: suodi.peer.v1.Peer.Propose:input_type -> suodi.peer.v1.ProposeRequest
-	11, // 9: suodi.peer.v1.Peer.ReadIndex:input_type -> suodi.peer.v1.ReadIndexRequest
-	13, // 10: suodi.peer.v1.Peer.Join:input_type -> suodi.peer.v1.JoinRequest
-	15, // 11: suodi.peer.v1.Peer.Change:input_type -> suodi.peer.v1.ChangeRequest
-	17, // 12: suodi.peer.v1.Peer.Status:input_type -> suodi.peer.v1.StatusRequest
-	19, // 13: suodi.peer.v1.Peer.Edges:input_type -> suodi.peer.v1.EdgesRequest
-	21, // 14: suodi.peer.v1.Peer.WaitEdges:input_type -> suodi.peer.v1.WaitEdgesRequest
-	23, // 15: suodi.peer.v1.Peer.Ask:input_type -> suodi.peer.v1.AskRequest
-	3,  // 16: suodi.peer.v1.Peer.Collect:input_type -> suodi.peer.v1.CollectRequest
-	5,  // 17: suodi.peer.v1.Peer.SealingKey:input_type -> suodi.peer.v1.SealingKeyRequest
-	0,  // 18: suodi.peer.v1.Peer.ClickFiles:input_type -> suodi.peer.v1.ClickFilesRequest
-	9,  // 19: suodi.peer.v1.Peer.Propose:output_type -> suodi.peer.v1.ProposeResponse
-	12, // 20: suodi.peer.v1.Peer.ReadIndex:output_type -> suodi.peer.v1.ReadIndexResponse
-	14, // 21: suodi.peer.v1.Peer.Join:output_type -> suodi.peer.v1.JoinResponse
-	16, // 22: suodi.peer.v1.Peer.Change:output_type -> suodi.peer.v1.ChangeResponse
-	18, // 23: suodi.peer.v1.Peer.Status:output_type -> suodi.peer.v1.StatusResponse
-	20, // 24: suodi.peer.v1.Peer.Edges:output_type -> suodi.peer.v1.EdgesResponse
-	22, // 25: suodi.peer.v1.Peer.WaitEdges:output_type -> suodi.peer.v1.WaitEdgesResponse
-	24, // 26: suodi.peer.v1.Peer.Ask:output_type -> suodi.peer.v1.AskResponse
-	4,  // 27: suodi.peer.v1.Peer.Collect:output_type -> suodi.peer.v1.CollectResponse
-	6,  // 28: suodi.peer.v1.Peer.SealingKey:output_type -> suodi.peer.v1.SealingKeyResponse
-	1,  // 29: suodi.peer.v1.Peer.ClickFiles:output_type -> suodi.peer.v1.ClickFilesResponse
-	19, // [19:30] is the sub-list for method output_type
-	8,  // [8:19] is the sub-list for method input_type
+	4,  // 0: suodi.peer.v1.ClickFilesResponse.files:type_name -> suodi.peer.v1.ClickFile
+	27, // 1: suodi.peer.v1.CollectRequest.batch:type_name -> suodi.feed.v1.ClickBatch
+	28, // 2: suodi.peer.v1.CollectResponse.receipt:type_name -> suodi.feed.v1.ClickReceipt
+	10, // 3: suodi.peer.v1.ProposeRequest.proposals:type_name -> suodi.peer.v1.Proposal
+	12, // 4: suodi.peer.v1.ProposeResponse.answers:type_name -> suodi.peer.v1.Answer
+	29, // 5: suodi.peer.v1.WaitEdgesRequest.revision:type_name -> suodi.feed.v1.Revision
+	30, // 6: suodi.peer.v1.AskRequest.ask:type_name -> suodi.feed.v1.Ask
+	31, // 7: suodi.peer.v1.AskResponse.answer:type_name -> suodi.feed.v1.Answer
+	9,  // 8: suodi.peer.v1.Peer.Propose:input_type -> suodi.peer.v1.ProposeRequest
+	13, // 9: suodi.peer.v1.Peer.ReadIndex:input_type -> suodi.peer.v1.ReadIndexRequest
+	15, // 10: suodi.peer.v1.Peer.Join:input_type -> suodi.peer.v1.JoinRequest
+	17, // 11: suodi.peer.v1.Peer.Change:input_type -> suodi.peer.v1.ChangeRequest
+	19, // 12: suodi.peer.v1.Peer.Status:input_type -> suodi.peer.v1.StatusRequest
+	21, // 13: suodi.peer.v1.Peer.Edges:input_type -> suodi.peer.v1.EdgesRequest
+	23, // 14: suodi.peer.v1.Peer.WaitEdges:input_type -> suodi.peer.v1.WaitEdgesRequest
+	25, // 15: suodi.peer.v1.Peer.Ask:input_type -> suodi.peer.v1.AskRequest
+	5,  // 16: suodi.peer.v1.Peer.Collect:input_type -> suodi.peer.v1.CollectRequest
+	7,  // 17: suodi.peer.v1.Peer.SealingKey:input_type -> suodi.peer.v1.SealingKeyRequest
+	2,  // 18: suodi.peer.v1.Peer.ClickFiles:input_type -> suodi.peer.v1.ClickFilesRequest
+	0,  // 19: suodi.peer.v1.Peer.Digest:input_type -> suodi.peer.v1.DigestRequest
+	11, // 20: suodi.peer.v1.Peer.Propose:output_type -> suodi.peer.v1.ProposeResponse
+	14, // 21: suodi.peer.v1.Peer.ReadIndex:output_type -> suodi.peer.v1.ReadIndexResponse
+	16, // 22: suodi.peer.v1.Peer.Join:output_type -> suodi.peer.v1.JoinResponse
+	18, // 23: suodi.peer.v1.Peer.Change:output_type -> suodi.peer.v1.ChangeResponse
+	20, // 24: suodi.peer.v1.Peer.Status:output_type -> suodi.peer.v1.StatusResponse
+	22, // 25: suodi.peer.v1.Peer.Edges:output_type -> suodi.peer.v1.EdgesResponse
+	24, // 26: suodi.peer.v1.Peer.WaitEdges:output_type -> suodi.peer.v1.WaitEdgesResponse
+	26, // 27: suodi.peer.v1.Peer.Ask:output_type -> suodi.peer.v1.AskResponse
+	6,  // 28: suodi.peer.v1.Peer.Collect:output_type -> suodi.peer.v1.CollectResponse
+	8,  // 29: suodi.peer.v1.Peer.SealingKey:output_type -> suodi.peer.v1.SealingKeyResponse
+	3,  // 30: suodi.peer.v1.Peer.ClickFiles:output_type -> suodi.peer.v1.ClickFilesResponse
+	1,  // 31: suodi.peer.v1.Peer.Digest:output_type -> suodi.peer.v1.DigestResponse
+	20, // [20:32] is the sub-list for method output_type
+	8,  // [8:20] is the sub-list for method input_type
 	8,  // [8:8] is the sub-list for extension type_name
 	8,  // [8:8] is the sub-list for extension extendee
 	0,  // [0:8] is the sub-list for field type_name
@@ -1733,19 +1902,19 @@ func file_cluster_peer_peerpb_peer_proto_init() {
 	if File_cluster_peer_peerpb_peer_proto != nil {
 		return
 	}
-	file_cluster_peer_peerpb_peer_proto_msgTypes[15].OneofWrappers = []any{
+	file_cluster_peer_peerpb_peer_proto_msgTypes[17].OneofWrappers = []any{
 		(*ChangeRequest_Remove)(nil),
 		(*ChangeRequest_Lead)(nil),
 		(*ChangeRequest_Voters)(nil),
 	}
-	file_cluster_peer_peerpb_peer_proto_msgTypes[18].OneofWrappers = []any{}
+	file_cluster_peer_peerpb_peer_proto_msgTypes[20].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_peer_peerpb_peer_proto_rawDesc), len(file_cluster_peer_peerpb_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   25,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

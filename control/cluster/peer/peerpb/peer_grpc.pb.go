@@ -33,6 +33,7 @@ const (
 	Peer_Collect_FullMethodName    = "/suodi.peer.v1.Peer/Collect"
 	Peer_SealingKey_FullMethodName = "/suodi.peer.v1.Peer/SealingKey"
 	Peer_ClickFiles_FullMethodName = "/suodi.peer.v1.Peer/ClickFiles"
+	Peer_Digest_FullMethodName     = "/suodi.peer.v1.Peer/Digest"
 )
 
 // PeerClient is the client API for Peer service.
@@ -67,6 +68,8 @@ type PeerClient interface {
 	SealingKey(ctx context.Context, in *SealingKeyRequest, opts ...grpc.CallOption) (*SealingKeyResponse, error)
 	// ClickFiles lists the called node's files of single clicks, or returns a part of one.
 	ClickFiles(ctx context.Context, in *ClickFilesRequest, opts ...grpc.CallOption) (*ClickFilesResponse, error)
+	// Digest returns a hash of the called node's state at an entry, for which it waits some seconds.
+	Digest(ctx context.Context, in *DigestRequest, opts ...grpc.CallOption) (*DigestResponse, error)
 }
 
 type peerClient struct {
@@ -187,6 +190,16 @@ func (c *peerClient) ClickFiles(ctx context.Context, in *ClickFilesRequest, opts
 	return out, nil
 }
 
+func (c *peerClient) Digest(ctx context.Context, in *DigestRequest, opts ...grpc.CallOption) (*DigestResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DigestResponse)
+	err := c.cc.Invoke(ctx, Peer_Digest_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // PeerServer is the server API for Peer service.
 // All implementations must embed UnimplementedPeerServer
 // for forward compatibility.
@@ -219,6 +232,8 @@ type PeerServer interface {
 	SealingKey(context.Context, *SealingKeyRequest) (*SealingKeyResponse, error)
 	// ClickFiles lists the called node's files of single clicks, or returns a part of one.
 	ClickFiles(context.Context, *ClickFilesRequest) (*ClickFilesResponse, error)
+	// Digest returns a hash of the called node's state at an entry, for which it waits some seconds.
+	Digest(context.Context, *DigestRequest) (*DigestResponse, error)
 	mustEmbedUnimplementedPeerServer()
 }
 
@@ -261,6 +276,9 @@ func (UnimplementedPeerServer) SealingKey(context.Context, *SealingKeyRequest) (
 }
 func (UnimplementedPeerServer) ClickFiles(context.Context, *ClickFilesRequest) (*ClickFilesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ClickFiles not implemented")
+}
+func (UnimplementedPeerServer) Digest(context.Context, *DigestRequest) (*DigestResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Digest not implemented")
 }
 func (UnimplementedPeerServer) mustEmbedUnimplementedPeerServer() {}
 func (UnimplementedPeerServer) testEmbeddedByValue()              {}
@@ -481,6 +499,24 @@ func _Peer_ClickFiles_Handler(srv interface{}, ctx context.Context, dec func(int
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Peer_Digest_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DigestRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).Digest(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_Digest_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).Digest(ctx, req.(*DigestRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Peer_ServiceDesc is the grpc.ServiceDesc for Peer service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -531,6 +567,10 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ClickFiles",
 			Handler:    _Peer_ClickFiles_Handler,
+		},
+		{
+			MethodName: "Digest",
+			Handler:    _Peer_Digest_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
