@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"suodi/control/protocol/clicks"
+	"suodi/edge/stall"
 )
 
 // collector reads clicks in the background, aggregates them and stores the sums of each window
@@ -21,6 +22,7 @@ type collector struct {
 
 	// The rest is used by one goroutine.
 	adder   *adder
+	copier  copier
 	segment *segment    // being read
 	at      uint64      // offset of the next click
 	number  uint64      // of the next click
@@ -51,6 +53,7 @@ const (
 
 func newCollector(r *Recorder) *collector {
 	c := &collector{recorder: r, segment: r.active.Load(), at: segmentHead, questions: make(chan question), ended: make(chan struct{})}
+	c.copier.recorder = r
 	c.newAdder()
 	c.window.Store(int64(clicks.MinWindow))
 	c.begun, c.ends = r.config.Now(), c.nextEnd()
@@ -102,8 +105,10 @@ func (c *collector) finish() (err error) {
 	}
 	c.countUnread()
 	for s := c.segment; s != nil; s = s.next.Load() {
-		err = errors.Join(err, s.remove())
+		c.copier.discard(s)
+		err = errors.Join(err, s.free())
 	}
+	c.copier.removeObsolete()
 	return err
 }
 
@@ -122,7 +127,7 @@ func (c *collector) collect(last bool) {
 		if more = c.addSome(step); more {
 			c.pause()
 		}
-		if c.adder.isFull() || len(c.read) > c.recorder.config.pending() {
+		if c.isPartFull() {
 			c.endPart()
 			if c.isOver() { // even if clicks arrive as fast as they are aggregated
 				c.endWindow()
@@ -132,17 +137,29 @@ func (c *collector) collect(last bool) {
 	if last || c.isOver() {
 		c.endWindow()
 	}
+	c.copier.removeObsolete()
 	c.recorder.spool.noteSeen(c.number)
 	c.noteWaits()
+}
+
+// isPartFull reports whether the clicks since the last part take all the space that they may.
+func (c *collector) isPartFull() bool {
+	inMemory := 0
+	for _, s := range c.read {
+		if !s.isFreed {
+			inMemory++
+		}
+	}
+	return c.adder.isFull() || len(c.read) > c.recorder.config.pending() || inMemory >= maxMemorySegments/4
 }
 
 // sync syncs the clicks that visits have written, including those in segments not read yet.
 func (c *collector) sync() {
 	var err error
 	for s := c.segment; s != nil; s = s.next.Load() {
-		err = errors.Join(err, s.sync(c.recorder.spool.disk))
+		err = errors.Join(err, c.copier.sync(s))
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, stall.ErrStalled) { // the edge reports a disk that hangs
 		c.recorder.config.Logger.Warn("cannot sync clicks to disk, a power failure would lose them", "error", err)
 	}
 	c.synced = time.Now()
@@ -167,6 +184,9 @@ func (c *collector) isOver() bool {
 	if now.Before(c.ends) {
 		return c.ends.Sub(now) > c.length() // windows became shorter, or the clock was set back
 	}
+	if c.recorder.spool.guard.IsStalled() && now.Sub(c.begun) < clicks.MaxWindow {
+		return false // its segments would outlive the process, but its sums would not
+	}
 	next := c.nextEnd()
 	if float64(max(c.most, c.adder.sums())) <= maxSums*now.Sub(c.begun).Seconds() || next.Sub(c.begun) > clicks.MaxWindow {
 		return true
@@ -176,14 +196,14 @@ func (c *collector) isOver() bool {
 }
 
 // addSome aggregates a few clicks, and reports whether there may be more. Clicks on a page that
-// cannot be read from disk are lost.
+// cannot be read are lost.
 func (c *collector) addSome(most int) (more bool) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	before := c.number
 	defer func() { c.recorder.counts.collected.Add(c.number - before) }()
 	defer func() {
 		if err := asFault(recover()); err != nil {
-			c.recorder.noteDisk(err)
+			c.recorder.noteSharedMemory(err)
 			c.segment.fail()
 			page := uint64(os.Getpagesize())
 			c.at, more = c.at&^(page-1)+page, true
@@ -220,14 +240,15 @@ func (c *collector) next(click *storedClick) bool {
 		c.sync()
 		c.countUnread()
 		c.read = append(c.read, s)
-		c.segment, c.at, c.first = following, segmentHead, c.number
-		if err := following.setFirst(c.number); err != nil {
-			c.recorder.noteDisk(err)
+		if s.isOnDisk() {
+			c.free(s)
 		}
+		c.segment, c.at, c.first = following, segmentHead, c.number
+		c.recorder.noteSharedMemory(following.setFirst(c.number))
 	}
 }
 
-// countUnread counts the clicks that a disk failure took from the segment, which has been read to
+// countUnread counts the clicks that a fault took from the segment, which has been read to
 // its end.
 func (c *collector) countUnread() {
 	stored, read := c.segment.stored.Load(), c.number-c.first
@@ -257,7 +278,7 @@ func (c *collector) endPart() {
 			err = errors.Join(err, c.segment.setCounted(c.number))
 			r.shipper.signal() // send it soon, it is only in memory
 		}
-		if err != nil || c.segment.name != "" {
+		if err != nil || c.segment.copy.file != nil {
 			r.noteDisk(err)
 		}
 		r.lose(lost, "neither disk nor memory has space for their sums")
@@ -266,12 +287,22 @@ func (c *collector) endPart() {
 		c.answered = nil
 	}
 	for _, s := range c.read {
-		if s.name == "" {
-			r.inMemory.Add(-1)
-		}
-		if err := s.remove(); err != nil {
-			r.config.Logger.Warn("cannot remove click segment", "error", err)
-		}
+		c.copier.discard(s)
+	}
+	c.copier.removeObsolete() // first: a copy may lack what the segment in memory says about these sums
+	for _, s := range c.read {
+		c.free(s)
 	}
 	c.read = nil
+}
+
+// free gives up the memory of a segment that has been read.
+func (c *collector) free(s *segment) {
+	if s.isFreed {
+		return
+	}
+	c.recorder.inMemory.Add(-1)
+	if err := s.free(); err != nil {
+		c.recorder.config.Logger.Warn("cannot remove click segment", "error", err)
+	}
 }

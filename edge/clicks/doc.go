@@ -10,7 +10,7 @@
 // as the process lives. A process that finds an unlocked spool takes it over and sends what is left
 // in it. A spool has three kinds of files, two of them named by a number of 20 digits:
 //
-//	….clicks  a segment: clicks as written by visits, named by the segment's number
+//	….clicks  the copy of a segment: clicks as written by visits, named by the segment's number
 //	….sums    a journal: aggregated windows, named by the number of the first click
 //	progress  how many clicks the others should hold
 //
@@ -20,6 +20,15 @@
 // sums for at most an hour. Journals are kept until two days after the control plane received them,
 // or until space runs out, so that a control plane restored from a backup can get them again. All
 // numbers are little-endian, and all checksums CRC-32C. Changing any of this breaks compatibility.
+//
+// # In shared memory
+//
+// A visit that wrote to a mapped file would wait for that file's disk. So visits write to segments
+// in memory, which the collector copies to the disk five times a second. To outlive a killed
+// process, they are files in a folder of shared memory: "suodi-clicks-" and the spool's id, locked
+// like the spool, with a symbolic link "spool" to it. Whoever takes the spool over prefers them to
+// their copies, and removes the folder. Any process removes an unlocked folder ten minutes after
+// its last change if its spool is gone, and otherwise after two days.
 //
 // # Segment
 //
@@ -33,7 +42,9 @@
 //	    24    8 number of its first click, set when that is read
 //	    32    8 number of the first click that is in no window yet, if windows could
 //	            not be written to a journal; else 0
-//	    40   24 0
+//	    40    4 checksum of all that precedes, written after a change
+//	    44    4 the same, written before it; one must be right, unless both are 0
+//	    48   16 0
 //	    64      records, each at a multiple of 8
 //
 // A record's length is written last: without it, the record does not exist, and the reader
@@ -105,14 +116,17 @@
 // disconnected for hours sends one sum per clicked link. A window that does not fit memory or the
 // disk is written to the journal in parts, which are merged when its time is over.
 //
-// Files: recorder (Record, and what runs in the background), segment with click, collector, adder
-// with texts, visitor and day (the values of a click), sums with tally and order (the end of a
-// window), spool with journal and progress, shipper with merge, waiting (unsent clicks), disk.
+// Files: recorder (Record, and what runs in the background), segment with click and memory,
+// copier, collector, adder with texts, visitor and day (the values of a click), sums with tally and order (the end of a
+// window), spool with journal, progress and leftover, shipper with merge, waiting (unsent clicks), disk.
 //
 // # When space runs out
 //
-// A full disk loses no clicks at first: they are written to segments in memory, and sums stay in
+// A full disk loses no clicks at first: segments are not copied, and sums stay in
 // memory until they are sent. This includes the clicks of ended processes, whose segments must be
 // removed because they contain addresses. Clicks that do not fit memory either are dropped, counted
 // and logged.
+//
+// A disk that has not answered for two seconds is treated like a full one, until it does. Windows
+// then last a minute, so that their clicks stay in shared memory for as long as they may.
 package clicks

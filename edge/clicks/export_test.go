@@ -5,12 +5,17 @@ import (
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
+	"time"
 )
 
 // Abandon leaves everything as if the process had been killed: its locks are released, its files
 // are as they were written.
 func (r *Recorder) Abandon() error {
-	return errors.Join(r.spool.close(), r.shipper.abandon(r.spool), r.spool.disk.close())
+	var err error
+	if r.memory != nil {
+		err = r.memory.lock.Close()
+	}
+	return errors.Join(err, r.spool.close(), r.shipper.abandon(r.spool), r.closeDisk())
 }
 
 func (s *shipper) abandon(own *spool) (err error) {
@@ -94,8 +99,14 @@ func Sealed(b []byte) []byte {
 	return b
 }
 
-// ReturnToDisk is called every two seconds.
-func (r *Recorder) ReturnToDisk() { r.returnToDisk() }
+// ReturnToDisk tries a disk that has failed, as is done every two seconds.
+func (r *Recorder) ReturnToDisk() {
+	r.collector.copier.retryAt = time.Time{}
+	r.collector.sync()
+}
+
+// RemoveOrphans exports removeOrphans.
+var RemoveOrphans = removeOrphans
 
 // Turn does all the work of Run once, and ends the window.
 func (r *Recorder) Turn(ctx context.Context) {
@@ -129,7 +140,10 @@ func (r *Recorder) Look() { r.collector.collect(false) }
 func (r *Recorder) Pause() (unsafe uint64) {
 	r.collector.pause()
 	for s := r.collector.segment; s != nil; s = s.next.Load() {
-		unsafe += s.used() - s.synced
+		unsafe += s.used() - s.copy.synced
+		if s.copy.hasOldHead {
+			unsafe += segmentHead
+		}
 	}
 	return unsafe
 }
@@ -163,3 +177,9 @@ func Unreadable(windows ...[][]byte) (number int) {
 
 // FirstLanguage returns the counted language of an Accept-Language header.
 func FirstLanguage(header string) string { return string(firstLanguage([]byte(header))) }
+
+// EndWindow ends the window and sends it, but leaves its segment.
+func (r *Recorder) EndWindow(ctx context.Context) {
+	r.collector.collect(true)
+	r.shipper.sendAll(ctx)
+}

@@ -5,8 +5,8 @@ import (
 	"runtime/debug"
 )
 
-// guarded calls a function that accesses a mapped file. It returns an error if the disk
-// fails or the file was truncated.
+// guarded calls a function that accesses a mapped file. It returns an error if the file
+// was truncated.
 func guarded(do func()) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() { err = asFault(recover()) }()

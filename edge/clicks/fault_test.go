@@ -9,7 +9,7 @@ import (
 	"suodi/edge/clicks"
 )
 
-// TestFaults checks that a disk failure under mapped segments loses only the
+// TestFaults checks that truncating mapped segments loses only the
 // clicks in them, and that later ones are counted.
 func TestFaults(t *testing.T) {
 	t.Parallel()
@@ -37,7 +37,7 @@ func TestFaults(t *testing.T) {
 			for range before {
 				r.Record(person("a"))
 			}
-			names, err := filepath.Glob(filepath.Join(dir, "*", "*.clicks"))
+			names, err := filepath.Glob(filepath.Join(sharedMemoryOf(t, dir), "*", "*.clicks"))
 			if err != nil || len(names) == 0 {
 				t.Fatal(names, err)
 			}

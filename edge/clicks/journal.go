@@ -78,26 +78,49 @@ func (j *journal) read(w *window) ([]byte, error) {
 	return b[windowHead:], nil
 }
 
+// createJournal creates the file of a journal.
+func createJournal(name string, head []byte) (*os.File, error) {
+	file, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := file.Write(head); err != nil {
+		return nil, errors.Join(err, file.Close(), os.Remove(name))
+	}
+	return file, nil
+}
+
 // append appends a window and syncs it. b is the result of codec.pack.
-func (j *journal) append(w *window, b []byte, disk *disk) error {
+func (j *journal) append(w *window, b []byte, shared spoolShared) error {
 	w.journal, w.at, w.size = j, j.size, len(b)-windowHead
 	binary.LittleEndian.PutUint32(b[0:], uint32(w.size))
 	binary.LittleEndian.PutUint64(b[8:], w.from)
 	binary.LittleEndian.PutUint64(b[16:], w.to)
 	binary.LittleEndian.PutUint32(b[4:], crc32.Checksum(b[8:], castagnoli))
-	if _, err := j.file.WriteAt(b, j.size); err != nil {
-		// A partly written window must not be read as one after a later append.
-		return errors.Join(fmt.Errorf("clicks: %w", err), j.file.Truncate(j.size))
+	file, at := j.file, j.size
+	err := shared.guard.Do(func() error {
+		_, err := file.WriteAt(b, at)
+		if err == nil {
+			err = shared.disk.sync(file, uint64(at), uint64(len(b)), file.Sync)
+		}
+		if err != nil { // a partly written window must not be read as one after a later append
+			err = errors.Join(err, file.Truncate(at))
+		}
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("clicks: %w", err)
 	}
-	if err := disk.sync(j.file, uint64(j.size), uint64(len(b)), j.file.Sync); err != nil {
-		return errors.Join(fmt.Errorf("clicks: %w", err), j.file.Truncate(j.size))
-	}
+	return nil
+}
+
+// noteAppended records that a window of some bytes has been appended.
+func (j *journal) noteAppended(size int) {
 	j.written = time.Now()
 	if j.size == journalHead {
 		j.begun = j.written
 	}
-	j.size += int64(len(b))
-	return nil
+	j.size += int64(size)
 }
 
 // hasRoom reports whether another window may be appended to the journal.

@@ -20,7 +20,7 @@ import (
 // recorder returns a recorder without background work.
 func recorder(t *testing.T, config clicks.Config) *clicks.Recorder {
 	t.Helper()
-	config.Site = site{}
+	config.Site, config.SharedMemory = site{}, sharedMemoryOf(t, config.Dir)
 	if config.SegmentSize == 0 {
 		config.SegmentSize = 64 << 10
 	}
@@ -315,9 +315,8 @@ func TestPowerFailure(t *testing.T) {
 	for range n {
 		r.Record(person("a"))
 	}
-	if err := r.Abandon(); err != nil {
-		t.Fatal(err)
-	}
+	r.Pause()
+	cutPower(t, r, dir)
 	names, err := filepath.Glob(filepath.Join(dir, "*", "*.clicks"))
 	if err != nil || len(names) == 0 {
 		t.Fatal(names, err)

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"suodi/edge/stall"
 )
 
 // The file of a spool's progress, specified in the package comment. Changing this breaks
@@ -49,19 +51,26 @@ type progressFile struct {
 	saved *progress // nil: the file is not up to date
 }
 
-func (f *progressFile) save(dir string, p progress) {
+func (f *progressFile) save(dir string, p progress, guard *stall.Guard) {
 	if f.saved != nil && *f.saved == p {
 		return
 	}
 	f.saved = nil
 	if f.file == nil {
-		file, err := os.OpenFile(filepath.Join(dir, progressName), os.O_CREATE|os.O_WRONLY, 0o600)
+		file, err := guard.Open(func() (*os.File, error) {
+			return os.OpenFile(filepath.Join(dir, progressName), os.O_CREATE|os.O_WRONLY, 0o600)
+		})
 		if err != nil {
 			return // the recorder reports a disk that fails, and this is tried again
 		}
 		f.file = file
 	}
-	if _, err := f.file.WriteAt(p.encode(), 0); err == nil {
+	file := f.file
+	err := guard.Do(func() error {
+		_, err := file.WriteAt(p.encode(), 0)
+		return err
+	})
+	if err == nil {
 		f.saved = &p
 	}
 }
@@ -90,7 +99,7 @@ func (s *spool) saveProgress() {
 	}
 	seen := max(s.seen, s.end)
 	owed := s.clicksBetween(s.sent, seen) + seen - s.end
-	s.progressFile.save(s.dir, progress{sent: s.sent, seen: seen, owed: owed})
+	s.progressFile.save(s.dir, progress{sent: s.sent, seen: seen, owed: owed}, s.guard)
 }
 
 // clicksBetween returns how many clicks from one number up to another are in windows. The mutex is
@@ -113,7 +122,7 @@ func (s *spool) clicksBetween(from, to uint64) (clicks uint64) {
 func (s *spool) recoverClicks(config *Config) (lost uint64) {
 	before, found := readProgress(s.dir)
 	s.sent, s.end = before.sent, max(s.end, before.sent)
-	lost = s.aggregateSegments(config.Site, config.Logger)
+	lost = s.aggregateSegments(config)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var missing uint64
@@ -152,9 +161,11 @@ func (s *spool) removeIfEmpty() error {
 	if s.lock == nil || len(s.journals) > 0 || s.clicksBetween(s.sent, s.end) > 0 {
 		return nil
 	}
-	err := os.Remove(filepath.Join(s.dir, progressName))
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	return os.Remove(s.dir)
+	return s.guard.Do(func() error {
+		err := os.Remove(filepath.Join(s.dir, progressName))
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
+		return os.Remove(s.dir)
+	})
 }

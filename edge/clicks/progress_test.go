@@ -52,8 +52,8 @@ func TestLostClicksAreCountedOnce(t *testing.T) {
 		"a truncated segment":    {pattern: "*.clicks", harm: cut(1000), least: each - 20, most: each - 1},
 		"an empty segment":       {pattern: "*.clicks", harm: cut(0), least: each, most: each},
 		"damaged progress":       {pattern: "progress", harm: flipped(17)},
-		"a full disk":            {full: true, least: 3 * each, most: 3 * each},
-		"a full disk, but sent":  {full: true, sent: true, least: each, most: each},
+		"a full disk":            {full: true, least: 2 * each, most: 2 * each},
+		"a full disk, but sent":  {full: true, sent: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -73,7 +73,10 @@ func TestLostClicksAreCountedOnce(t *testing.T) {
 				full = test.full && window > 0
 				r.Turn(t.Context())
 			}
-			if err := r.Abandon(); err != nil {
+			r.ReturnToDisk()
+			if test.harm != nil { // segments in shared memory would make up for their copies
+				cutPower(t, r, dir)
+			} else if err := r.Abandon(); err != nil {
 				t.Fatal(err)
 			}
 			if test.harm != nil {

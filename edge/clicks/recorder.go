@@ -6,19 +6,24 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
+	"suodi/edge/stall"
 )
 
 // Config configures a Recorder; zero means the default.
 type Config struct {
 	Dir      string // for spools; required
 	MaxBytes int64  // for all spools; default 1 GiB, at least 64 MiB
-	Site     Site   // required
+	// SharedMemory is a folder in memory that outlives the process, such as /dev/shm. Without one, a killed process
+	// loses the clicks that it has not copied to the disk yet.
+	SharedMemory string
+	Site         Site // required
 	// Visited is told in the background of clicks by customers' own links; nil: nobody is.
 	Visited  func(customer uint32, c *Click)
 	Upstream Upstream
@@ -45,15 +50,17 @@ const (
 	defaultMaxBytes    = 1 << 30
 	minMaxBytes        = 64 << 20
 	defaultSegmentSize = 8 << 20
-	// maxMemorySegments is how many segments are kept in memory when the disk is full.
-	maxMemorySegments = 8
+	// maxMemorySegments is how many segments are in memory at a time.
+	maxMemorySegments = 16
+	// diskPatience is how long the disk is waited for, before it is treated like a full one.
+	diskPatience = 2 * time.Second
 	// collectEvery is how often clicks are synced and aggregated: a power failure loses at
 	// most that much.
 	collectEvery = 200 * time.Millisecond
 	// renewEvery is how long a segment is used: addresses stay in it for up to a window
 	// longer.
 	renewEvery = time.Minute
-	// returnEvery is how often the disk is tried while clicks are kept in memory.
+	// returnEvery is how often a disk that has failed is tried.
 	returnEvery = 2 * time.Second
 )
 
@@ -108,7 +115,8 @@ type Recorder struct {
 	counts counts
 	bursts bursts
 
-	spool     *spool // of this process
+	spool     *spool        // of this process
+	memory    *memoryFolder // of its spool; nil: none
 	last      *segment
 	inMemory  atomic.Int32 // segments
 	collector *collector
@@ -131,6 +139,7 @@ type Stats struct {
 	Unsent    uint64 // aggregated clicks not counted by it yet
 	DiskBytes int64  // of sums
 	DiskFull  bool   // clicks are only kept in memory
+	DiskHangs bool   // the same, because the disk does not respond
 }
 
 // Open creates a spool. If the disk is full, clicks are kept in memory instead; this is not
@@ -144,13 +153,24 @@ func Open(config Config) (*Recorder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("clicks: %w", err)
 	}
-	spool := newSpool(config.Dir, spoolShared{codec, openDisk(!config.PlainDisk), config.Step, &atomic.Int32{}})
+	spool := newSpool(config.Dir, spoolShared{
+		codec: codec,
+		disk:  openDisk(!config.PlainDisk),
+		guard: stall.NewGuard(diskPatience),
+		step:  config.Step,
+		rows:  &atomic.Int32{},
+	})
 	r := &Recorder{config: config, wake: make(chan struct{}, 1), spool: spool}
+	if config.SharedMemory != "" {
+		r.memory, err = createMemoryFolder(config.SharedMemory, spool.dir)
+		r.noteSharedMemory(err)
+	}
 	if err := r.prepare(); err != nil {
-		return nil, errors.Join(err, r.spool.close(), r.spool.disk.close())
+		return nil, errors.Join(err, r.removeMemory(), r.closeDisk())
 	}
 	r.collector = newCollector(r)
 	r.shipper = newShipper(r)
+	r.collector.copier.create(r.last)
 	return r, nil
 }
 
@@ -192,23 +212,20 @@ func (r *Recorder) signal() {
 
 // prepareAhead creates segments before they are needed.
 func (r *Recorder) prepareAhead(ctx context.Context) {
-	again, back := time.NewTicker(renewEvery), time.NewTicker(returnEvery)
+	again := time.NewTicker(renewEvery)
 	defer again.Stop()
-	defer back.Stop()
 	for {
 		select {
 		case <-r.wake:
 		case <-again.C:
 			r.renew()
 			continue
-		case <-back.C:
-			r.returnToDisk()
-			continue
 		case <-ctx.Done():
 			return
 		}
 		if r.prepare() != nil {
 			repeat.Sleep(ctx, collectEvery) // until space is free
+			r.signal()
 		}
 	}
 }
@@ -240,31 +257,18 @@ func (r *Recorder) prepare() error {
 // addresses even if there are few visits.
 func (r *Recorder) renew() {
 	active, next := r.active.Load(), r.last
-	if active.name != "" && active.used() == segmentHead {
+	if active.used() == segmentHead {
 		return // it has no clicks
 	}
-	if next == active || next.name == "" {
+	if next == active {
 		newer, err := r.newSegment(r.last.number + 1)
-		switch {
-		case err == nil:
-			r.last.next.Store(newer)
-			next = newer
-		case next == active:
+		if err != nil {
 			return
 		}
+		r.last.next.Store(newer)
+		next = newer
 	}
 	r.switchTo(next)
-}
-
-// returnToDisk switches from a segment in memory to one on a disk that has space again.
-func (r *Recorder) returnToDisk() {
-	if r.last.name != "" {
-		return
-	}
-	if next, err := r.diskSegment(r.last.number + 1); err == nil {
-		r.last.next.Store(next)
-		r.switchTo(next)
-	}
 }
 
 // switchTo ends the segments before next, which is the last one.
@@ -275,33 +279,29 @@ func (r *Recorder) switchTo(next *segment) {
 	r.last = next
 }
 
-// diskSegment creates a segment on disk.
-func (r *Recorder) diskSegment(number uint64) (*segment, error) {
-	if err := errors.Join(r.config.Step("segment"), r.spool.begin()); err != nil {
-		return nil, err
-	}
-	s, err := newSegment(r.spool.fileName(number, segmentSuffix), number, r.config.SegmentSize)
-	if err == nil {
-		r.noteDisk(nil)
-	}
-	return s, err
-}
-
-// newSegment creates a segment on disk or, if that is full, in memory.
-func (r *Recorder) newSegment(number uint64) (*segment, error) {
-	s, err := r.diskSegment(number)
-	if err == nil {
-		return s, nil
-	}
-	r.noteDisk(err)
+// newSegment creates a segment in shared memory or, if that is full, in the process's own.
+func (r *Recorder) newSegment(number uint64) (s *segment, err error) {
 	if r.inMemory.Load() >= maxMemorySegments {
 		return nil, errNoRoom
 	}
-	s, err = newMemorySegment(number, r.config.SegmentSize)
+	if r.memory != nil {
+		name := filepath.Join(r.memory.path, filepath.Base(r.spool.fileName(number, segmentSuffix)))
+		s, err = newSharedSegment(name, number, r.config.SegmentSize)
+		r.noteSharedMemory(err)
+	}
+	if s == nil {
+		s, err = newMemorySegment(number, r.config.SegmentSize)
+	}
 	if err == nil {
 		r.inMemory.Add(1)
 	}
 	return s, err
+}
+
+func (r *Recorder) noteSharedMemory(err error) {
+	if err != nil {
+		r.config.Logger.Warn("cannot keep clicks in shared memory, a kill would lose the newest ones", "error", err)
+	}
 }
 
 var errNoRoom = errors.New("neither disk nor memory has space for clicks")
@@ -309,6 +309,7 @@ var errNoRoom = errors.New("neither disk nor memory has space for clicks")
 // noteDisk records and logs when the disk becomes unusable, and when it is usable again.
 func (r *Recorder) noteDisk(err error) {
 	switch {
+	case errors.Is(err, stall.ErrStalled): // the guard knows when that ends
 	case err != nil && r.counts.diskFull.CompareAndSwap(false, true):
 		r.config.Logger.Error("cannot write clicks to disk, keeping them in memory; unsent ones are lost if the process ends", "error", err)
 	case err == nil && r.counts.diskFull.CompareAndSwap(true, false):
@@ -342,9 +343,24 @@ func (r *Recorder) Close() (err error) {
 		for s := r.active.Load(); s != nil; s = s.next.Load() {
 			s.seal()
 		}
-		err = errors.Join(r.collector.finish(), r.shipper.finish(), r.spool.disk.close())
+		err = errors.Join(r.collector.finish(), r.removeMemory(), r.shipper.finish(), r.closeDisk())
 	})
 	return err
+}
+
+func (r *Recorder) removeMemory() error {
+	if r.memory == nil {
+		return nil
+	}
+	return r.memory.remove()
+}
+
+// closeDisk leaves a sync that hangs to the end of the process.
+func (r *Recorder) closeDisk() error {
+	if r.spool.guard.IsStalled() {
+		return nil
+	}
+	return r.spool.disk.close()
 }
 
 // Stats returns the counts.
@@ -352,6 +368,6 @@ func (r *Recorder) Stats() Stats {
 	unsent, size := r.shipper.holds()
 	return Stats{
 		Collected: r.counts.collected.Load(), Dropped: r.counts.dropped.Load(), Lost: r.counts.lost.Load(), Sent: r.counts.sent.Load(),
-		Unsent: unsent, DiskBytes: size, DiskFull: r.counts.diskFull.Load(),
+		Unsent: unsent, DiskBytes: size, DiskFull: r.counts.diskFull.Load(), DiskHangs: r.spool.guard.IsStalled(),
 	}
 }

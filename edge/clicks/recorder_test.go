@@ -168,7 +168,7 @@ func open(t *testing.T, config clicks.Config) (r *clicks.Recorder, stop func()) 
 	if config.SegmentSize == 0 {
 		config.SegmentSize = 64 << 10
 	}
-	config.Site = site{}
+	config.Site, config.SharedMemory = site{}, sharedMemoryOf(t, config.Dir)
 	r, err := clicks.Open(config)
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"hash/maphash"
 	"math"
 	"math/rand/v2"
@@ -30,19 +31,22 @@ const (
 	offNumber  = 16
 	offFirst   = 24
 	offCounted = 32
+	offOldSum  = 40
+	offNewSum  = 44
 )
 
-// segment holds clicks in a mapped file of fixed size or, if the disk is full, in memory.
+// segment holds clicks in memory of fixed size, which no disk is behind: writing to a mapped file waits for its disk.
 // Any number of visits write to it concurrently; one goroutine reads.
 type segment struct {
-	number uint64
-	name   string // of its file; empty: in memory
-	file   *os.File
-	data   []byte
-	seed   uint32
-	half   uint64 // the write that crosses it triggers the preparation of the next segment
-	synced uint64 // the offset up to which it is synced; used by the reader
-	ready  uint64 // the offset up to which pages are populated; used by the reader
+	number  uint64
+	name    string // of its file in shared memory; empty: it is in the process's own memory
+	data    []byte
+	seed    uint32
+	half    uint64 // the write that crosses it triggers the preparation of the next segment
+	ready   uint64 // the offset up to which pages are populated; used by the reader
+	copy    diskCopy
+	isFreed bool         // used by the reader
+	users   atomic.Int32 // of data: the reader until it frees the segment, and a copy that is being written
 
 	_    [64]byte      // what follows is written by every visit
 	tail atomic.Uint64 // the bytes that were claimed, and above tailBits how many clicks claimed them
@@ -56,7 +60,7 @@ type segment struct {
 	end     atomic.Uint64           // where its clicks end; noEnd while it has space
 	next    atomic.Pointer[segment] // used when this one is full
 	stored  atomic.Int64            // its clicks; valid once it has ended
-	faulted atomic.Bool             // the disk failed: there may be a gap
+	faulted atomic.Bool             // its file was truncated: there may be a gap
 }
 
 const (
@@ -74,28 +78,29 @@ const (
 // hashSeed keys hashes of visitors' data, so that nobody can choose them.
 var hashSeed = maphash.MakeSeed()
 
-// newSegment creates a segment of size bytes.
-func newSegment(name string, number uint64, size int) (*segment, error) {
+// newSharedSegment creates a segment of size bytes in shared memory, where it outlives the process.
+func newSharedSegment(name string, number uint64, size int) (*segment, error) {
 	file, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("clicks: %w", err)
 	}
+	defer func() { _ = file.Close() }() // the mapping does not need it
 	var data []byte
 	if err = reserve(file, int64(size)); err == nil {
 		data, err = unix.Mmap(int(file.Fd()), 0, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("clicks: create segment: %w", errors.Join(err, file.Close(), os.Remove(name)))
+		return nil, fmt.Errorf("clicks: create %s: %w", name, errors.Join(err, os.Remove(name)))
 	}
 	s, err := beginSegment(data, number)
 	if err != nil {
-		return nil, errors.Join(err, unix.Munmap(data), file.Close(), os.Remove(name))
+		return nil, errors.Join(err, unix.Munmap(data), os.Remove(name))
 	}
-	s.name, s.file = name, file
+	s.name = name
 	return s, nil
 }
 
-// newMemorySegment creates a segment in memory, which is lost with the process.
+// newMemorySegment creates a segment in the process's own memory, which is lost with it.
 func newMemorySegment(number uint64, size int) (*segment, error) {
 	data, err := unix.Mmap(-1, 0, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANON)
 	if err != nil {
@@ -105,7 +110,9 @@ func newMemorySegment(number uint64, size int) (*segment, error) {
 }
 
 func beginSegment(data []byte, number uint64) (*segment, error) {
-	s := &segment{number: number, data: data, seed: rand.Uint32(), half: uint64(len(data) / 2), synced: segmentHead}
+	s := &segment{number: number, data: data, seed: rand.Uint32(), half: uint64(len(data) / 2)}
+	s.copy.synced = segmentHead
+	s.users.Store(1)
 	s.tail.Store(segmentHead)
 	s.end.Store(noEnd)
 	return s, guarded(func() {
@@ -113,6 +120,7 @@ func beginSegment(data []byte, number uint64) (*segment, error) {
 		binary.LittleEndian.PutUint32(data[offSeed:], s.seed)
 		binary.LittleEndian.PutUint64(data[offNumber:], number)
 		copy(data, segmentMagic)
+		binary.LittleEndian.PutUint32(data[offOldSum:], headSum(data))
 	})
 }
 
@@ -124,6 +132,9 @@ func openSegment(name string) (*segment, error) {
 	}
 	if len(data) < segmentHead || string(data[:8]) != segmentMagic || binary.LittleEndian.Uint32(data[offVersion:]) != segmentVersion {
 		return nil, fmt.Errorf("clicks: %s: %w", name, errSegment)
+	}
+	if !isHeadWhole(data) {
+		return nil, fmt.Errorf("clicks: %s: its head is damaged", name)
 	}
 	s := &segment{name: name, data: data, seed: binary.LittleEndian.Uint32(data[offSeed:]), number: binary.LittleEndian.Uint64(data[offNumber:])}
 	s.end.Store(noEnd)
@@ -139,11 +150,28 @@ func (s *segment) setFirst(number uint64) error { return s.setHead(offFirst, num
 
 func (s *segment) setCounted(number uint64) error { return s.setHead(offCounted, number) }
 
-// setHead writes a number into the segment's head, which may have been synced already, and
-// marks it to be synced again. It is called by the owner only.
+// setHead writes a number into the segment's head, which may have been copied already, and
+// marks it to be copied again. It is called by the owner only.
 func (s *segment) setHead(at int, number uint64) error {
-	s.synced = min(s.synced, segmentHead)
-	return guarded(func() { binary.LittleEndian.PutUint64(s.data[at:], number) })
+	s.copy.hasOldHead = true
+	return guarded(func() {
+		head := [segmentHead]byte(s.data)
+		binary.LittleEndian.PutUint64(head[at:], number)
+		// Wherever the process is killed, one of the two checksums is right.
+		sum := headSum(head[:])
+		atomic.StoreUint32((*uint32)(unsafe.Pointer(&s.data[offNewSum])), sum)
+		atomic.StoreUint64((*uint64)(unsafe.Pointer(&s.data[at])), number)
+		atomic.StoreUint32((*uint32)(unsafe.Pointer(&s.data[offOldSum])), sum)
+	})
+}
+
+// headSum returns the checksum of a segment's head.
+func headSum(head []byte) uint32 { return crc32.Checksum(head[:offOldSum], castagnoli) }
+
+// isHeadWhole reports whether a segment's head has a right checksum, or was written by a program without them.
+func isHeadWhole(head []byte) bool {
+	before, after := binary.LittleEndian.Uint32(head[offOldSum:]), binary.LittleEndian.Uint32(head[offNewSum:])
+	return before == headSum(head) || after == headSum(head) || before == 0 && after == 0
 }
 
 var errSegment = errors.New("unsupported segment format")
@@ -155,7 +183,7 @@ const (
 	stored   writeResult = iota
 	storedAt             // stored, and the next segment should be prepared
 	full                 // the segment has no space for it
-	failed               // the disk failed
+	failed               // its memory cannot be accessed
 )
 
 // write stores a click. It neither waits nor allocates.
@@ -205,7 +233,7 @@ func (s *segment) seal() { s.endAt(s.tail.Add(uint64(len(s.data))) - uint64(len(
 // length returns the length field of the record at an offset; 0: not written yet.
 func (s *segment) length(at uint64) *uint32 { return (*uint32)(unsafe.Pointer(&s.data[at+offLength])) }
 
-// recoverFault lets a visit continue whose click could not be written because of the disk.
+// recoverFault lets a visit continue whose click could not be written, because somebody has truncated the file.
 func (s *segment) recoverFault(result *writeResult) {
 	if asFault(recover()) != nil {
 		s.stored.Add(-1) // this click counts as dropped
@@ -214,7 +242,7 @@ func (s *segment) recoverFault(result *writeResult) {
 	}
 }
 
-// fail ends a segment after a disk failure: the next click is written to another one.
+// fail ends a segment after a fault: the next click is written to another one.
 func (s *segment) fail() {
 	s.faulted.Store(true)
 	s.seal()
@@ -222,7 +250,7 @@ func (s *segment) fail() {
 
 // read reads the click at an offset while others are written, and returns the offset of the
 // next one; 0: none yet. At the end of a segment that is not full, read is called again
-// with the same offset. A record with a length is complete, unless the disk has failed.
+// with the same offset. A record with a length is complete, unless there was a fault.
 func (s *segment) read(at uint64, c *storedClick) (next uint64) {
 	if at >= s.end.Load() || at+offTexts > uint64(len(s.data)) {
 		return 0
@@ -276,21 +304,6 @@ func (s *segment) find(at uint64, c *storedClick) (next uint64) {
 	return 0
 }
 
-// sync syncs the clicks written since the last call. It is called by the owner only.
-func (s *segment) sync(disk *disk) error {
-	to := min(s.used(), uint64(len(s.data)))
-	if s.file == nil || to <= s.synced {
-		return nil
-	}
-	from := s.synced &^ uint64(os.Getpagesize()-1)
-	err := disk.sync(s.file, from, to-from, func() error { return unix.Msync(s.data[from:to], unix.MS_SYNC) })
-	if err != nil {
-		return fmt.Errorf("clicks: sync: %w", err)
-	}
-	s.synced = to
-	return nil
-}
-
 // readyAll populates all pages before the first click is written. It takes a while.
 func (s *segment) readyAll() {
 	for some := range slices.Chunk(s.data, 256<<10) {
@@ -311,19 +324,34 @@ func (s *segment) readyAhead() {
 	}
 }
 
-// remove frees the segment, which must no longer be written to, and its file. After a disk
-// failure visits may still access it, so the memory stays mapped.
-func (s *segment) remove() (err error) {
-	if !s.faulted.Load() {
-		err = unix.Munmap(s.data)
-	}
-	if s.file != nil {
-		err = errors.Join(err, s.file.Close())
-	}
+// free gives up the memory of a segment that is no longer written to.
+func (s *segment) free() (err error) {
+	s.isFreed = true
 	if s.name != "" {
-		err = errors.Join(err, os.Remove(s.name))
+		err = os.Remove(s.name)
 	}
-	return err
+	return errors.Join(err, s.release())
+}
+
+// retain keeps the segment's memory mapped until release, unless it has been unmapped.
+func (s *segment) retain() bool {
+	for {
+		users := s.users.Load()
+		if users == 0 {
+			return false
+		}
+		if s.users.CompareAndSwap(users, users+1) {
+			return true
+		}
+	}
+}
+
+// release unmaps the memory after its last use. After a fault visits may still access it, so it stays mapped.
+func (s *segment) release() error {
+	if s.users.Add(-1) > 0 || s.faulted.Load() {
+		return nil
+	}
+	return unix.Munmap(s.data)
 }
 
 // fill writes zeros, for file systems that cannot reserve space.

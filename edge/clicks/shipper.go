@@ -176,8 +176,14 @@ var errNoProgress = errors.New("the batch was acknowledged but not counted")
 // done.
 func (s *shipper) adopt(ctx context.Context) {
 	repeat.NowAndEvery(ctx, adoptEvery, func() {
+		if s.recorder.spool.guard.IsStalled() {
+			return
+		}
 		s.takeOver(ctx)
 		s.removeOld()
+		if err := removeOrphans(s.recorder.config.SharedMemory); err != nil {
+			s.recorder.config.Logger.Warn("cannot remove old clicks from shared memory", "error", err)
+		}
 	})
 }
 

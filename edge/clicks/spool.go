@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
@@ -21,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"suodi/control/protocol/clicks"
+	"suodi/edge/stall"
 )
 
 const (
@@ -37,7 +37,11 @@ type spool struct {
 	id  clicks.Spool
 	dir string
 	spoolShared
-	lock *os.File
+
+	// writing is held while journals are written or removed, so that mu does not have to wait for the disk. The lock and
+	// the journals are changed under both, of which this one is taken first.
+	writing sync.Mutex
+	lock    *os.File
 
 	mu           sync.Mutex
 	journals     []*journal // oldest first; windows are appended to the last one
@@ -59,6 +63,8 @@ type spool struct {
 type spoolShared struct {
 	codec codec
 	disk  *disk
+	// guard runs all that writes to the disk while a spool's mutex is held, or on the collector's goroutine.
+	guard *stall.Guard
 	step  func(name string) error // Config.Step
 	// rows is whether the control plane accepts rows of clicks.
 	rows *atomic.Int32
@@ -73,8 +79,8 @@ func newSpool(dir string, shared spoolShared) *spool {
 // begin creates the directory of a new spool, unless it exists. The disk may have no space for it
 // at first.
 func (s *spool) begin() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	return s.beginLocked()
 }
 
@@ -82,9 +88,11 @@ func (s *spool) beginLocked() error {
 	if s.lock != nil {
 		return nil
 	}
-	if err := os.MkdirAll(s.dir, 0o700); err != nil {
+	if err := s.guard.Do(func() error { return os.MkdirAll(s.dir, 0o700) }); err != nil {
 		return fmt.Errorf("clicks: %w", err)
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if err := s.take(); err != nil {
 		return err
 	}
@@ -182,64 +190,6 @@ func (s *spool) load(name string) error {
 	}
 }
 
-// aggregateSegments aggregates the clicks left by an ended process, and removes its segments even
-// if the disk is full, because they contain addresses. It returns how many clicks did not fit
-// memory.
-func (s *spool) aggregateSegments(site Site, logger *slog.Logger) (lost uint64) {
-	names, failed := s.names(segmentSuffix)
-	adder, number := newAdder(site, pause), uint64(0)
-	texts := &rows{days: map[clicks.Day]*clicks.RowWriter{}}
-	endWindow := func() {
-		if texts.number = s.end; s.rows.Load() != rowsRefused {
-			adder.rows = texts
-		}
-		more, err := s.add(number, adder.encode(), pause)
-		s.newest, adder = nil, newAdder(site, pause)
-		if lost += more; failed == nil {
-			failed = err
-		}
-	}
-	for _, name := range names {
-		segment, err := openSegment(name)
-		if err != nil { // such as one that was just being created
-			logger.Warn("cannot read click segment", "error", err)
-			continue
-		}
-		if segment.first() > number { // the clicks in between were removed or are lost: no window claims them
-			if number > s.end {
-				endWindow()
-			}
-			number = segment.first()
-			s.end = max(s.end, number)
-		}
-		s.end = max(s.end, segment.counted())
-		var click storedClick
-		for at := segment.find(segmentHead, &click); at != 0; at = segment.find(at, &click) {
-			if number >= s.end {
-				adder.add(&click, segment)
-			}
-			if number++; number%someClicks == 0 {
-				pause()
-			}
-			if adder.isFull() {
-				endWindow()
-			}
-		}
-	}
-	if number > s.end {
-		endWindow()
-	}
-	if failed != nil {
-		logger.Warn("cannot write clicks from an earlier process to disk, keeping them in memory", "dir", s.dir, "error", failed)
-	}
-	for _, name := range names {
-		if err := os.Remove(name); err != nil {
-			logger.Warn("cannot remove click segment", "error", err)
-		}
-	}
-	return lost
-}
-
 // maxUnsaved bounds the sums that could not be written to disk, in bytes.
 const maxUnsaved = 64 << 20
 
@@ -247,10 +197,15 @@ const maxUnsaved = 64 << 20
 // memory; lost is the number of clicks that did not fit it.
 func (s *spool) add(to uint64, sums []byte, pause func()) (lost uint64, err error) {
 	packed := s.codec.pack(sums, pause)
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	w := window{from: s.end, to: to} // only the caller changes the end
+	err = s.write(&w, packed)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w := window{from: s.end, to: to}
-	if err = s.write(&w, packed); err != nil {
+	if err == nil {
+		w.journal.noteAppended(len(packed))
+	} else {
 		w, s.due = window{from: s.end, to: to, sums: sums}, max(s.due, to) // send it soon, it is only in memory
 		if s.unsaved += len(sums); s.unsaved > maxUnsaved {
 			s.unsaved, lost = s.unsaved-len(sums), to-s.end
@@ -270,16 +225,16 @@ func (s *spool) setDue() (more bool) {
 	return more
 }
 
-// write writes a window to the last journal. The mutex is held.
+// write writes a window to the last journal. The mutex for writing is held.
 func (s *spool) write(w *window, packed []byte) error {
-	if err := s.step("window"); err != nil {
+	if err := s.guard.Do(func() error { return s.step("window") }); err != nil {
 		return err
 	}
 	j, err := s.writable(w.from)
 	if err != nil {
 		return err
 	}
-	return j.append(w, packed, s.disk)
+	return j.append(w, packed, s.spoolShared)
 }
 
 // writable returns the current journal, or creates the next one.
@@ -291,14 +246,13 @@ func (s *spool) writable(from uint64) (*journal, error) {
 		return s.journals[n-1], nil
 	}
 	name := s.fileName(from, journalSuffix)
-	file, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
+	file, err := s.guard.Open(func() (*os.File, error) { return createJournal(name, s.journalHead()) })
 	if err != nil {
 		return nil, fmt.Errorf("clicks: %w", err)
 	}
-	if _, err := file.Write(s.journalHead()); err != nil {
-		return nil, errors.Join(fmt.Errorf("clicks: %w", err), file.Close(), os.Remove(name))
-	}
 	j := &journal{name: name, file: file, size: journalHead}
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.journals = append(s.journals, j)
 	return j, nil
 }
@@ -394,6 +348,8 @@ func (s *spool) lastOf(j *journal) (to uint64) {
 // forget removes the oldest journal, and returns how many of its clicks the control plane has not
 // received.
 func (s *spool) forget() (lost uint64, err error) {
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	j := s.journals[0]
@@ -405,11 +361,13 @@ func (s *spool) forget() (lost uint64, err error) {
 		return w.journal == j
 	})
 	s.saveProgress()
-	return lost, errors.Join(j.file.Close(), os.Remove(j.name))
+	return lost, errors.Join(j.file.Close(), s.guard.Do(func() error { return os.Remove(j.name) }))
 }
 
 // close unlocks the directory for the next process.
 func (s *spool) close() (err error) {
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, j := range s.journals {

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// reserve sets a file's size and allocates its blocks, so that no write to its
-// mapping finds the disk full.
+// reserve sets a file's size and allocates its blocks, so that no later write
+// finds the file system full.
 func reserve(file *os.File, size int64) error {
 	err := unix.Fallocate(int(file.Fd()), 0, 0, size)
 	if errors.Is(err, unix.EOPNOTSUPP) {
