@@ -2,13 +2,14 @@
 // has them. A sale has an id by which it counts once, so it is sent again whenever that is in doubt. This
 // package must not know what a sale contains.
 //
-// Each file is a sequence of sales, preceded by their lengths as varints: new sales are appended to one, while
-// another, an earlier such file, is sent. A file ends where a sale is incomplete. Orders that were sent are kept
+// New sales are appended to one file, while another, an earlier such file, is sent. Orders that were sent are kept
 // for two days, by the control plane's epoch and the day: one restored from a backup gets them again.
+//
+// Each file is a sequence of records: the length of the rest as a varint, the bytes fd ff ff ff 0f, the sale's CRC-32C
+// (little-endian), and the sale in protobuf. Older records have only length and sale. Damaged ones are skipped.
 package sales
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -20,12 +21,12 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/proto"
 
 	"suodi/control/lib/repeat"
 	"suodi/control/protocol/clicks"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/edge/stall"
 )
 
 const (
@@ -35,6 +36,8 @@ const (
 	sendEvery           = time.Second
 	sentName            = "sent-%d-%d"
 	keepDays            = 2
+	// visitPatience is how long a sale waits for the disk, before it is kept in memory.
+	visitPatience = 50 * time.Millisecond
 )
 
 // ErrFull is returned while too many sales wait.
@@ -52,6 +55,9 @@ type Queue struct {
 	epoch          func() uint32
 	logger         *slog.Logger
 
+	visitGuard, backlogGuard *stall.Guard
+	backlog                  backlog
+
 	mu   sync.Mutex
 	file *os.File // nil: there is no new sale
 	size int64
@@ -61,11 +67,29 @@ type Queue struct {
 // unknown.
 func Open(dir string, upstream Upstream, epoch func() uint32, logger *slog.Logger) (*Queue, error) {
 	q := &Queue{fresh: filepath.Join(dir, "new"), leaving: filepath.Join(dir, "leaving"), upstream: upstream, epoch: epoch, logger: logger}
+	q.visitGuard, q.backlogGuard = stall.NewGuard(visitPatience), stall.NewGuard(sendEvery)
 	return q, os.MkdirAll(dir, 0o700)
 }
 
-// Add stores a sale; it returns ErrFull if there is no room.
-func (q *Queue) Add(sale *feedpb.Sale) (err error) {
+// Add stores a sale, in memory if the disk hangs; it returns ErrFull if there is no room.
+func (q *Queue) Add(sale *feedpb.Sale) error {
+	encoded, err := proto.Marshal(sale)
+	if err != nil {
+		return err
+	}
+	err = q.visitGuard.Do(func() error { return q.write(encoded) })
+	if errors.Is(err, stall.ErrStalled) {
+		return q.backlog.add(encoded)
+	}
+	return err
+}
+
+// write appends encoded sales to the file of new ones.
+func (q *Queue) write(sales ...[]byte) (err error) {
+	var records []byte
+	for _, sale := range sales {
+		records = appendRecord(records, sale)
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.size > maxWaiting {
@@ -79,8 +103,8 @@ func (q *Queue) Add(sale *feedpb.Sale) (err error) {
 			return err
 		}
 	}
-	n, err := protodelim.MarshalTo(q.file, sale)
-	if err != nil { // a part of a sale, as on a full disk, would hide those behind it
+	n, err := q.file.Write(records)
+	if err != nil { // a part of a sale, as on a full disk, would look like damage
 		return errors.Join(err, q.file.Truncate(q.size))
 	}
 	q.size += int64(n)
@@ -89,10 +113,21 @@ func (q *Queue) Add(sale *feedpb.Sale) (err error) {
 
 // Run sends sales until ctx ends.
 func (q *Queue) Run(ctx context.Context) {
-	defer q.rotate()
+	var running sync.WaitGroup
+	running.Go(func() { q.repeat(ctx, q.clearBacklog) })
+	q.repeat(ctx, q.send)
+	running.Wait()
+	if err := q.clearBacklog(ctx); err != nil {
+		q.logger.Error("sales that are only in memory are lost", "error", err)
+	}
+	q.rotate()
+}
+
+// repeat sends every second until ctx ends, and logs the first of several failures.
+func (q *Queue) repeat(ctx context.Context, send func(context.Context) error) {
 	failed := false
 	repeat.NowAndEvery(ctx, sendEvery, func() {
-		err := q.send(ctx)
+		err := send(ctx)
 		if err != nil && !failed && ctx.Err() == nil {
 			q.logger.Warn("cannot send sales, retrying", "error", err)
 		}
@@ -103,20 +138,21 @@ func (q *Queue) Run(ctx context.Context) {
 // rotate closes the file of new sales, and makes it the one to be sent unless there still is one.
 func (q *Queue) rotate() {
 	q.mu.Lock()
-	defer q.mu.Unlock()
-	if q.file != nil {
-		_ = q.file.Sync() // what a power failure takes is lost, as with clicks
-		_ = q.file.Close()
-		q.file = nil
-	}
+	file := q.file
+	q.file = nil
 	if _, err := os.Stat(q.leaving); errors.Is(err, fs.ErrNotExist) && os.Rename(q.fresh, q.leaving) == nil {
 		q.size = 0
+	}
+	q.mu.Unlock()
+	if file != nil {
+		_ = file.Sync() // what a power failure takes is lost, as with clicks
+		_ = file.Close()
 	}
 }
 
 func (q *Queue) send(ctx context.Context) error {
 	q.rotate()
-	file, err := os.Open(q.leaving)
+	file, err := os.ReadFile(q.leaving)
 	if errors.Is(err, fs.ErrNotExist) {
 		q.recall()
 		return nil
@@ -124,36 +160,15 @@ func (q *Queue) send(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = file.Close() }()
-	reader := bufio.NewReader(file)
-	for ended := false; !ended; {
-		batch := &clicks.Batch{Spool: clicks.NewSpool()}
-		for size := 0; size < maxSent; size += len(batch.Sales[len(batch.Sales)-1]) {
-			sale := &feedpb.Sale{}
-			if err := protodelim.UnmarshalFrom(reader, sale); err != nil {
-				if ended = true; !errors.Is(err, io.EOF) {
-					q.logger.Error("the last sales in a damaged file are lost", "error", err)
-				}
-				break
-			}
-			encoded, err := proto.Marshal(sale)
-			if err != nil {
-				return err
-			}
-			batch.Sales = append(batch.Sales, encoded)
-		}
-		if len(batch.Sales) == 0 {
-			break
-		}
-		receipt, err := q.upstream.Collect(ctx, "", batch)
-		if err == nil && receipt.Sales != len(batch.Sales) {
-			err = errors.New("the control plane does not support sales yet; edges keep them until it is upgraded")
-		}
-		if err != nil {
-			return err
-		}
+	sales, damaged := readRecords(file)
+	if err := q.sendAll(ctx, sales); err != nil {
+		return err
 	}
-	if err := q.keep(file); err != nil {
+	if damaged > 0 {
+		q.logger.Error("sales in a damaged part of a file are lost, the shop has to report them again",
+			"file", q.leaving, "bytes", damaged)
+	}
+	if err := q.keep(sales); err != nil {
 		q.logger.Warn("cannot save sales, a restored control plane will not get them", "error", err)
 	}
 	if err := os.Remove(q.leaving); err != nil {
@@ -163,14 +178,31 @@ func (q *Queue) send(ctx context.Context) error {
 	return nil
 }
 
+// sendAll sends encoded sales in batches.
+func (q *Queue) sendAll(ctx context.Context, sales [][]byte) error {
+	for len(sales) > 0 {
+		count := 0
+		for size := 0; size < maxSent && count < len(sales); count++ {
+			size += len(sales[count])
+		}
+		receipt, err := q.upstream.Collect(ctx, "", &clicks.Batch{Spool: clicks.NewSpool(), Sales: sales[:count]})
+		if err != nil {
+			return err
+		}
+		if receipt.Sales != count {
+			return errors.New("the control plane does not support sales yet; edges keep them until it is upgraded")
+		}
+		sales = sales[count:]
+	}
+	return nil
+}
+
 func today() int64 { return time.Now().Unix() / (24 * 60 * 60) }
 
-// keep adds the orders in a file that was sent to those of the day, but not what says who opened a link.
-func (q *Queue) keep(sent *os.File) error {
-	if _, err := sent.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	file, err := os.OpenFile(filepath.Join(filepath.Dir(q.leaving), fmt.Sprintf(sentName, q.epoch(), today())), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+// keep adds the orders among sales that were sent to those of the day, but not what says who opened a link.
+func (q *Queue) keep(sent [][]byte) error {
+	name := filepath.Join(filepath.Dir(q.leaving), fmt.Sprintf(sentName, q.epoch(), today()))
+	file, err := os.OpenFile(name, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
@@ -179,16 +211,17 @@ func (q *Queue) keep(sent *os.File) error {
 	if err != nil || size > maxWaiting {
 		return err
 	}
-	reader, writer, sale := bufio.NewReader(sent), bufio.NewWriter(file), &feedpb.Sale{}
-	for err == nil && protodelim.UnmarshalFrom(reader, sale) == nil {
-		if sale.GetVisitor() == 0 {
-			_, err = protodelim.MarshalTo(writer, sale)
+	var records []byte
+	for _, encoded := range sent {
+		sale := &feedpb.Sale{}
+		if proto.Unmarshal(encoded, sale) == nil && sale.GetVisitor() == 0 {
+			records = appendRecord(records, encoded)
 		}
 	}
-	if err = errors.Join(err, writer.Flush()); err != nil {
-		err = errors.Join(err, file.Truncate(size))
+	if _, err := file.Write(records); err != nil {
+		return errors.Join(err, file.Truncate(size))
 	}
-	return err
+	return nil
 }
 
 // recall makes orders that an earlier epoch of the control plane got the next to be sent, and removes old ones.
