@@ -104,8 +104,9 @@ type Ledger struct{ *ledger }
 
 // OpenLedger opens the ledger in a directory.
 func OpenLedger(dir string) (Ledger, error) {
-	l := newLedger(dir)
-	return Ledger{l}, l.load()
+	l := newLedger(dir, time.Minute)
+	_, err := l.load()
+	return Ledger{l}, err
 }
 
 // Record records how many of a link's visits were handed out.

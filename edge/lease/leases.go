@@ -67,7 +67,7 @@ func New(config Config) *Leases {
 	config.Logger = cmp.Or(config.Logger, slog.New(slog.DiscardHandler))
 	return &Leases{
 		config:    config,
-		ledger:    newLedger(config.Dir),
+		ledger:    newLedger(config.Dir, config.Wait/4),
 		requests:  make(chan *countedLink, 4*feed.MaxClaims),
 		inFlight:  make(chan struct{}, maxInFlight),
 		hasUnused: make(chan struct{}, 1),

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"maps"
 	"math"
@@ -12,9 +14,11 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"suodi/control/lib/durable"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/edge/stall"
 )
 
 const (
@@ -24,24 +28,31 @@ const (
 	slackLines = 1000
 	// tornLines is the number of lines of a file whose last one may be incomplete.
 	tornLines = math.MaxInt / 2
+	// maxUnwritten bounds the lines that wait for a disk that hangs, in bytes. Beyond it, the file is replaced later.
+	maxUnwritten = 1 << 20
 )
 
 // ledger records, across restarts, how many of each link's numbered visits have been handed out,
 // as far as this edge knows: a control plane restored from a backup requests it. Each line of the
 // file is a JSON entry, of which the last one for a link applies, or the epoch whose control
 // plane has received the entries. It is not synced: what a power failure loses may be served once
-// more after a restore.
+// more after a restore. So may the visits of a line whose checksum is wrong, which is skipped.
 type ledger struct {
 	file string
 	// replace is durable.WriteFileBy, except in tests.
 	replace func(name string, data []byte, mode fs.FileMode, rename func(part string) error) error
 
-	mu         sync.Mutex
-	epoch      uint32 // whose control plane has the entries
-	entries    map[string]ledgerEntry
-	lines      int    // of the file
-	compacting bool   // the file is being replaced
-	recent     []byte // lines recorded since that began
+	guard   *stall.Guard // visits wait for the leases that are being recorded
+	writing sync.Mutex   // is held while the file is written, and taken before mu
+
+	mu            sync.Mutex
+	epoch         uint32 // whose control plane has the entries
+	entries       map[string]ledgerEntry
+	lines         int    // of the file
+	compacting    bool   // the file is being replaced
+	recent        []byte // lines recorded since that began
+	unwritten     []byte // lines that the file lacks
+	hasOverflowed bool   // lines did not fit unwritten since the file was last replaced
 }
 
 // ledgerEntry is what is known of one link.
@@ -51,40 +62,58 @@ type ledgerEntry struct {
 	Next    uint64 `json:"next,omitempty"`    // number after those handed out, from 0
 	At      int64  `json:"at,omitempty"`      // Unix seconds, when that was received
 	Epoch   uint32 `json:"epoch,omitempty"`   // alone on its line
+	Sum     uint32 `json:"sum,omitempty"`     // see checksum; 0: written by a program without checksums
 }
 
-func newLedger(dir string) *ledger {
+// checksum returns the CRC-32 of the entry's other fields as text. Changing this breaks compatibility.
+func (e *ledgerEntry) checksum() uint32 {
+	return crc32.ChecksumIEEE(fmt.Appendf(nil, "%x %d %d %d %d", e.Key, e.Created, e.Next, e.At, e.Epoch))
+}
+
+// decodeEntry reads a line of the file.
+func decodeEntry(line []byte) (entry ledgerEntry, isWhole bool) {
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	decoder.DisallowUnknownFields() // such as a damaged "sum"
+	if decoder.Decode(&entry) != nil || decoder.More() {
+		return entry, false
+	}
+	return entry, entry.Sum == 0 || entry.Sum == entry.checksum()
+}
+
+func newLedger(dir string, patience time.Duration) *ledger {
 	return &ledger{
 		file:    filepath.Join(dir, "visits.jsonl"),
 		replace: durable.WriteFileBy,
+		guard:   stall.NewGuard(patience),
 		entries: map[string]ledgerEntry{},
 	}
 }
 
-// load reads the file and compacts it.
-func (l *ledger) load() error {
-	if err := l.read(); err != nil {
-		return err
+// load reads the file and compacts it. It returns how many lines were damaged.
+func (l *ledger) load() (damaged int, err error) {
+	damaged, err = l.read()
+	if err != nil {
+		return 0, err
 	}
-	return l.compact()
+	return damaged, l.compact()
 }
 
-func (l *ledger) read() error {
+func (l *ledger) read() (damaged int, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	data, err := os.ReadFile(l.file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return 0, err
 	}
 	for line := range bytes.Lines(data) {
-		var entry ledgerEntry
-		if json.Unmarshal(line, &entry) != nil {
-			continue // torn when the edge was killed
+		if entry, isWhole := decodeEntry(line); isWhole {
+			l.merge(entry)
+		} else if len(line) > 1 {
+			damaged++
 		}
-		l.merge(entry)
 	}
 	l.lines = tornLines
-	return nil
+	return damaged, nil
 }
 
 // merge applies an entry and reports whether it was new.
@@ -110,7 +139,7 @@ func (l *ledger) compact() error {
 		l.mu.Unlock()
 		return nil
 	}
-	l.compacting = true
+	l.compacting, l.hasOverflowed = true, false
 	entries, epoch := slices.Collect(maps.Values(l.entries)), l.epoch
 	l.mu.Unlock()
 	defer func() {
@@ -125,15 +154,23 @@ func (l *ledger) compact() error {
 		return err
 	}
 	return l.replace(l.file, data, 0o600, func(part string) error {
+		l.writing.Lock()
+		defer l.writing.Unlock()
 		l.mu.Lock()
-		defer l.mu.Unlock()
-		if err := appendFile(part, 0, l.recent); err != nil {
+		recent := l.recent // later lines are unwritten, and go to the new file
+		l.mu.Unlock()
+		if err := appendFile(part, 0, recent); err != nil {
 			return err
 		}
 		if err := os.Rename(part, l.file); err != nil {
 			return err
 		}
+		l.mu.Lock()
+		defer l.mu.Unlock()
 		l.lines = kept + 1 + bytes.Count(l.recent, []byte{'\n'})
+		if l.hasOverflowed {
+			l.lines = tornLines
+		}
 		for _, old := range entries[kept:] {
 			if l.entries[string(old.Key)].At == old.At {
 				delete(l.entries, string(old.Key))
@@ -149,6 +186,7 @@ func encodeLedger(entries []ledgerEntry) ([]byte, error) {
 	var data bytes.Buffer
 	out := json.NewEncoder(&data)
 	for i := range entries {
+		entries[i].Sum = entries[i].checksum()
 		if err := out.Encode(&entries[i]); err != nil {
 			return nil, err
 		}
@@ -156,8 +194,20 @@ func encodeLedger(entries []ledgerEntry) ([]byte, error) {
 	return data.Bytes(), nil
 }
 
-// record appends entries, or the epoch whose control plane has them all.
+// record appends entries, or the epoch whose control plane has them all. If the disk hangs, they are written later.
 func (l *ledger) record(entries ...ledgerEntry) error {
+	hasUnwritten, err := l.note(entries)
+	if err != nil || !hasUnwritten {
+		return err
+	}
+	if err := l.guard.Do(l.write); !errors.Is(err, stall.ErrStalled) {
+		return err
+	}
+	return nil
+}
+
+// note records entries in memory.
+func (l *ledger) note(entries []ledgerEntry) (hasUnwritten bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var news []ledgerEntry
@@ -166,23 +216,38 @@ func (l *ledger) record(entries ...ledgerEntry) error {
 			news = append(news, entry)
 		}
 	}
-	if len(news) == 0 {
-		return nil
-	}
 	data, err := encodeLedger(news)
-	if err != nil {
-		return err
+	if err != nil || len(data) == 0 {
+		return len(l.unwritten) > 0, err
+	}
+	if max(len(l.unwritten), len(l.recent)) > maxUnwritten {
+		l.lines, l.hasOverflowed = tornLines, true
+		return true, nil
 	}
 	if l.compacting {
 		l.recent = append(l.recent, data...)
 	}
 	if l.lines >= tornLines { // begin a new line
-		data = append([]byte{'\n'}, data...)
+		l.unwritten = append(l.unwritten, '\n')
 	}
+	l.unwritten = append(l.unwritten, data...)
 	l.lines += len(news)
+	return true, nil
+}
+
+// write appends the unwritten lines to the file.
+func (l *ledger) write() error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	l.mu.Lock()
+	data := l.unwritten
+	l.unwritten = nil
+	l.mu.Unlock()
 	// The file is opened each time: a process that took over may have replaced it.
-	err = appendFile(l.file, os.O_CREATE, data)
+	err := appendFile(l.file, os.O_CREATE, data)
 	if err != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
 		l.lines = tornLines
 	}
 	return err

@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
+	"suodi/control/lib/damagetest"
 	"suodi/edge/lease"
 	"suodi/edge/lease/leasetest"
 )
@@ -53,7 +56,7 @@ func TestLedger(t *testing.T) {
 func TestLeaseDoesNotWaitForLedger(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	leases := lease.NewProbe(dir, &leasetest.Lender{})
+	leases := lease.NewProbeWithWait(dir, &leasetest.Lender{}, time.Hour)
 	ledger := leases.Ledger()
 	for n := range uint64(4500) {
 		check(t, ledger.Record(fmt.Sprintf("a-link-with-a-long-slug-%04d", n%1500), 7, n))
@@ -114,5 +117,45 @@ func TestLedgerIsCompactedMeanwhile(t *testing.T) {
 	}
 	if n := len(again.Unreported(1)); n != links {
 		t.Errorf("%d links, want %d", n, links)
+	}
+}
+
+// Writing to a pipe that nobody reads hangs like a disk.
+func TestLeaseDoesNotWaitForAHungDisk(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	name := filepath.Join(dir, "visits.jsonl")
+	check(t, syscall.Mkfifo(name, 0o600))
+	leases := lease.NewProbeWithWait(dir, &leasetest.Lender{}, time.Millisecond)
+	for _, key := range []string{"a", "b"} {
+		check(t, leases.Request(t.Context(), key))
+		if !leases.Visit(key, time.Now()) {
+			t.Errorf("no visit of %s is served", key)
+		}
+	}
+	if data, err := os.ReadFile(name); err != nil || !bytes.Contains(data, []byte(`"key":"YQ=="`)) {
+		t.Errorf("the disk gets %q, %v", data, err)
+	}
+}
+
+func TestDamagedLedgerReportsNothingWrong(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(60) {
+		dir := t.TempDir()
+		l, err := lease.OpenLedger(dir)
+		check(t, err)
+		for n := range uint64(5) {
+			check(t, l.Record(fmt.Sprint(1_000_000+n), 7, 1_000_000+n))
+		}
+		random := rand.New(rand.NewPCG(seed, 0))
+		damage, err := damagetest.Apply(filepath.Join(dir, "visits.jsonl"), damagetest.Kinds()[seed%3], random)
+		check(t, err)
+		l, err = lease.OpenLedger(dir)
+		check(t, err)
+		for key, next := range l.Unreported(1) {
+			if key != fmt.Sprint(next) {
+				t.Errorf("%s: %q has %d visits", damage, key, next)
+			}
+		}
 	}
 }

@@ -2,6 +2,7 @@ package lease
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"suodi/control/lib/repeat"
@@ -13,7 +14,14 @@ const reportTimeout = 30 * time.Second
 
 // LoadLedger reads what earlier processes have handed out. It must be called before Run, by the process that holds the
 // directory.
-func (s *Leases) LoadLedger() error { return s.ledger.load() }
+func (s *Leases) LoadLedger() error {
+	damaged, err := s.ledger.load()
+	if damaged > 0 {
+		s.config.Logger.Warn("skipped damaged lines: after a restore, their links may serve some visits again",
+			"file", s.ledger.file, "lines", damaged)
+	}
+	return err
+}
 
 // Recent returns the keys of at most count links that have needed leases, the most recent first.
 func (s *Leases) Recent(count int) (keys [][]byte) { return s.ledger.newest(count) }
@@ -39,8 +47,8 @@ func (s *Leases) keepLedger(ctx context.Context) {
 		if err := s.reportLedger(ctx); err != nil {
 			s.config.Logger.Warn("cannot report served visits to the restored control plane yet", "error", err)
 		}
-		if err := s.ledger.compact(); err != nil {
-			s.config.Logger.Warn("cannot compact the ledger of served visits", "error", err)
+		if err := errors.Join(s.ledger.record(), s.ledger.compact()); err != nil {
+			s.config.Logger.Warn("cannot write the ledger of served visits", "error", err)
 		}
 	})
 }
