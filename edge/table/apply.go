@@ -291,7 +291,7 @@ func (t *Table) applyChange(ch *change) error {
 		return errors.New("change received before the first snapshot")
 	}
 	ch.links = t.count(ch)
-	if err := t.log.append(ch); err != nil {
+	if err := t.log.append(ch, t.guard); err != nil {
 		t.saveFailed(err)
 	}
 	t.adjust(ch)

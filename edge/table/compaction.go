@@ -25,7 +25,7 @@ type compaction struct {
 func (t *Table) compactionIsDue() bool {
 	b := t.contents.state.segment
 	switch {
-	case t.closed || b == nil || b.damaged.Load() != nil:
+	case t.closed || b == nil || b.damaged.Load() != nil || t.guard.IsStalled():
 		return false
 	case !t.maintainer.retryAt.IsZero() && time.Now().Before(t.maintainer.retryAt):
 		return false

@@ -73,7 +73,8 @@ func (t *Table) noteGaps() {
 		return
 	}
 	t.noted = nil // a partly written file counts, too
-	if err := t.dir.writeGaps(note); err != nil {
+	dir := t.dir
+	if err := t.guard.Do(func() error { return dir.writeGaps(note) }); err != nil {
 		t.config.Logger.Warn("cannot record whether the table on disk is incomplete", "missing", note.missing, "error", err)
 		return
 	}

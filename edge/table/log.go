@@ -10,6 +10,7 @@ import (
 	"os"
 
 	"suodi/control/protocol/link"
+	"suodi/edge/stall"
 )
 
 // The log's format, specified in the package documentation. Changing any of
@@ -235,7 +236,7 @@ func shortFrame(payload []byte) error {
 
 // append writes a change at the end. After a failure nothing more can be
 // written: what followed a torn frame would never be read.
-func (l *logFile) append(c *change) error {
+func (l *logFile) append(c *change, guard *stall.Guard) error {
 	if l.broken != nil {
 		return l.broken
 	}
@@ -248,10 +249,13 @@ func (l *logFile) append(c *change) error {
 	}
 	binary.LittleEndian.PutUint32(l.buffer, uint32(len(payload)))
 	binary.LittleEndian.PutUint32(l.buffer[4:], crc32.Checksum(payload, castagnoli))
-	if l.broken = l.step("write log"); l.broken != nil {
-		return l.broken
-	}
-	n, err := l.file.Write(l.buffer)
+	frame := l.buffer // after a failure it is not reused
+	n, err := stall.Get(guard, func() (int, error) {
+		if err := l.step("write log"); err != nil {
+			return 0, err
+		}
+		return l.file.Write(frame)
+	}, nil)
 	l.size += int64(n)
 	l.broken = err
 	if cap(l.buffer) > 1<<20 {

@@ -2,7 +2,9 @@ package table
 
 import (
 	"os"
+	"slices"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -70,4 +72,16 @@ func (t *timer) close() error {
 		return nil
 	}
 	return t.file.Close()
+}
+
+// absentPage returns the number of a page of a mapped file that is not in memory.
+func absentPage(mapped []byte) (page int, found bool) {
+	size := os.Getpagesize()
+	states := make([]byte, (len(mapped)+size-1)/size)
+	start, answer := unsafe.Pointer(unsafe.SliceData(mapped)), unsafe.Pointer(unsafe.SliceData(states))
+	if _, _, errno := unix.Syscall(unix.SYS_MINCORE, uintptr(start), uintptr(len(mapped)), uintptr(answer)); errno != 0 {
+		return 0, true // any page may be
+	}
+	page = slices.IndexFunc(states, func(state byte) bool { return state&1 == 0 })
+	return page, page >= 0
 }

@@ -24,3 +24,6 @@ func newTimer() *timer { return &timer{} }
 func (*timer) sleep(d time.Duration) { time.Sleep(d) }
 
 func (*timer) close() error { return nil }
+
+// absentPage does not know which pages are in memory, so it returns the first.
+func absentPage([]byte) (page int, found bool) { return 0, true }

@@ -11,7 +11,11 @@ import (
 	"time"
 
 	"suodi/control/protocol/link"
+	"suodi/edge/stall"
 )
+
+// diskPatience is how long a change waits for the disk.
+const diskPatience = 2 * time.Second
 
 // Config says how a Table works; zero means the default.
 type Config struct {
@@ -58,6 +62,8 @@ type Table struct {
 	position atomic.Pointer[position]
 	unsaved  atomic.Pointer[error] // why the files are behind the memory; nil = they are not
 	counts   counts
+	// guard runs the writes that changes would wait for. A disk that hangs is then treated like a full one.
+	guard *stall.Guard
 
 	maintainer maintainer
 
@@ -85,7 +91,7 @@ type position struct {
 // Open reads the table of a directory, or starts an empty one. It fails when
 // the directory cannot be used or another process has locked it.
 func Open(config Config) (*Table, error) {
-	t := &Table{config: config.withDefaults()}
+	t := &Table{config: config.withDefaults(), guard: stall.NewGuard(diskPatience)}
 	dir, err := openDirectory(t.config.Dir)
 	if err != nil {
 		return nil, err
