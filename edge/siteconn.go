@@ -6,6 +6,8 @@ import (
 	"sync"
 
 	"github.com/pires/go-proxyproto"
+
+	"suodi/edge/site"
 )
 
 // siteConn is a connection that has moved to the door for sites. If it is encrypted, net/http does not know.
@@ -17,8 +19,11 @@ type siteConn struct {
 	// These are set by the door that takes it.
 	door     *siteDoor
 	affinity uint64
+	caller   site.Caller
 	settle   func() // says, once, that its first request has reached the handler, or never will
 	closed   sync.Once
+
+	identified sync.Once // finds out whether the caller is a proxy, which may take its PROXY header
 }
 
 // Read implements net.Conn.
@@ -38,6 +43,7 @@ func (c *siteConn) Read(p []byte) (int, error) {
 func (c *siteConn) Close() error {
 	defer c.closed.Do(func() {
 		c.settle()
+		c.caller.Close()
 		c.door.open.Add(-1)
 	})
 	return c.Conn.Close()

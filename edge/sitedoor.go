@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"suodi/control/lib/repeat"
+	"suodi/edge/limit"
 	"suodi/edge/site"
 )
 
@@ -140,7 +141,8 @@ func (d *siteDoor) close() {
 func (d *siteDoor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	conn := r.Context().Value(siteConnKey{}).(*siteConn)
 	conn.settle()
-	visit := &siteVisit{door: d, writer: w, received: r}
+	conn.identified.Do(func() { conn.caller.IsShared = d.server.isProxy(limit.AddressOf(conn.RemoteAddr())) })
+	visit := &siteVisit{door: d, conn: conn, writer: w, received: r}
 	if d.server.isConsole(r.Host) && r.ProtoMajor == 2 { // browsers reuse a connection for all names of its certificate
 		visit.refuse(http.StatusMisdirectedRequest)
 		return

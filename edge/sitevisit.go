@@ -9,12 +9,14 @@ import (
 
 	"suodi/edge/answer"
 	"suodi/edge/limit"
+	"suodi/edge/site"
 )
 
 // siteVisit is one request at the door for sites. It implements site.Visit.
 type siteVisit struct {
 	exchange
 	door     *siteDoor
+	conn     *siteConn
 	writer   http.ResponseWriter
 	received *http.Request
 	instead  *answer.Response // of the origin's 404 or 410; nil: none
@@ -130,6 +132,9 @@ func (v *siteVisit) send(response *answer.Response) {
 
 // Response implements site.Visit.
 func (v *siteVisit) Response() *answer.Response { return &v.response }
+
+// Caller implements site.Visit.
+func (v *siteVisit) Caller() *site.Caller { return &v.conn.caller }
 
 // IsLast implements site.Visit. A proxy in front may disagree about where a chunked request ends, or one of HTTP/1.0,
 // whose Transfer-Encoding net/http ignores: see closeAfterChunked.

@@ -12,6 +12,7 @@
 // # Where to look
 //
 // pass.go has the way of one request, and outcome.go how it ended: Proxy.report is the one place that sees every
-// outcome. origin.go connects to an origin, and fetch.go is the short way for requests without a body. watchdog.go has
-// the timeouts, and metrics.go the metrics. probe.go asks an origin for the control plane.
+// outcome. origin.go connects to an origin, and fetch.go is the short way for requests without a body. signin.go keeps
+// connections that are signed in from other visitors. watchdog.go has the timeouts, and metrics.go the metrics.
+// probe.go asks an origin for the control plane.
 package site

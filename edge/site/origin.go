@@ -66,17 +66,22 @@ func (p *Proxy) newOrigin(site *answer.Site) *origin {
 	}
 	o.site.Store(site)
 	o.invalid = o.readSettings(site)
+	o.transport = o.newTransport(maxIdle)
+	return o
+}
+
+// newTransport returns a transport with connections of its own, of which it keeps some.
+func (o *origin) newTransport(idle int) *http.Transport {
 	connect := func(ctx context.Context, _, _ string) (net.Conn, error) { return o.connect(ctx) }
-	o.transport = &http.Transport{
+	return &http.Transport{
 		DialContext:            connect,
 		DialTLSContext:         connect,
 		DisableCompression:     true,
-		MaxIdleConnsPerHost:    maxIdle,
+		MaxIdleConnsPerHost:    idle,
 		IdleConnTimeout:        idleTimeout,
 		MaxResponseHeaderBytes: maxAnswerHead,
 		ExpectContinueTimeout:  time.Second,
 	}
-	return o
 }
 
 // allows reports whether the edge's operator allows origins at an address outside the public internet.
@@ -136,7 +141,7 @@ func (o *origin) connect(ctx context.Context) (net.Conn, error) {
 	return secured, nil
 }
 
-// RoundTrip implements http.RoundTripper.
+// RoundTrip sends a request over a connection that all visitors share.
 func (o *origin) RoundTrip(request *http.Request) (*http.Response, error) {
 	if isFetch(request) {
 		return o.fetch(request)

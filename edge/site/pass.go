@@ -17,6 +17,8 @@ import (
 type Visit interface {
 	// Response returns what package answer has said: the Passage, and the headers to add.
 	Response() *answer.Response
+	// Caller returns the connection that the request came over.
+	Caller() *Caller
 	// IsLast reports whether the visitor's connection must be closed after the answer.
 	IsLast() bool
 	// AnswerMissing is called when the origin has answered 404 or 410 to a passage with IfMissing. If a link replaces
@@ -96,7 +98,7 @@ func (p *Proxy) stream(t *transfer, r *http.Request) {
 	}
 	proxy := httputil.ReverseProxy{
 		Rewrite:        t.rewrite,
-		Transport:      t.origin,
+		Transport:      t,
 		ModifyResponse: t.receive,
 		ErrorHandler:   func(_ http.ResponseWriter, _ *http.Request, err error) { t.failure = err },
 		BufferPool:     &p.buffers,

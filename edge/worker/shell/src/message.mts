@@ -76,6 +76,11 @@ export function pairs(list: string[]): Header[] {
 	return headers;
 }
 
+/** Reports whether a header may sign in the connection that it is sent over, for whoever uses that next. */
+export function signsIn([name, value]: Header): boolean {
+	return name.toLowerCase() === 'authorization' && /(^|[\s,])(ntlm|negotiate|nego2|kerberos)([\s,]|$)/i.test(value);
+}
+
 /** Returns the shell's own answer, for when neither the module nor a native edge has one. */
 export function failure(status: number): Answer {
 	const isPassing = status >= 500;

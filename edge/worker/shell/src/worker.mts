@@ -1,7 +1,7 @@
 // The entry for Cloudflare Workers and workerd.
 import { Edges } from './edges.mjs';
 import { type Answer, type Bytes, failure, linesOf, LISTS, mayReplace, pairs, patienceOf } from './message.mjs';
-import { SHORT_BODY, type Visit } from './message.mjs';
+import { SHORT_BODY, signsIn, type Visit } from './message.mjs';
 import { Shell } from './shell.mjs';
 import module from './suodi-edge.wasm';
 
@@ -78,7 +78,8 @@ async function pass(visit: WorkerVisit, answer: Answer): Promise<Response> {
 	// The time of an upload is the visitor's, and the runtime does not tell when it has ended.
 	const timer = visit.request.body ? undefined : setTimeout(() => impatience.abort(), patienceOf(answer));
 	try {
-		const headers = pairs(linesOf(answer)); // This fetch lets nobody choose the Host.
+		// This fetch lets nobody choose the Host, nor keep a connection from other visitors.
+		const headers = pairs(linesOf(answer)).filter((header) => !signsIn(header));
 		const url = new URL(answer.origin.url).origin + visit.target;
 		const options = { method: visit.method, headers, body, signal: impatience.signal };
 		const answered = await fetch(url, { ...options, redirect: 'manual' });
