@@ -16,6 +16,11 @@ import (
 func (s *Server) adminHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		// A restart would not help: the new process could not read its links.
+		if trouble := s.diskTrouble(); trouble != "" {
+			plain(w, http.StatusOK, "ok, but "+trouble)
+			return
+		}
 		plain(w, http.StatusOK, "ok")
 	})
 	mux.HandleFunc("GET /readyz", s.ready)
@@ -35,9 +40,10 @@ const (
 
 // ready tells load balancers whether to send visits here. An edge without a
 // connection to the control plane is ready: it serves its copy. One that has lost
-// changes is not: it cannot vouch for any link.
+// changes is not: it cannot vouch for any link. Nor is one that cannot read its links.
 func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 	health := s.replica.Health()
+	troubles := s.troubles(&health)
 	switch {
 	case s.draining.Load() && !s.leaving.Load(): // while leaving, another process answers and is ready
 		plain(w, http.StatusServiceUnavailable, "draining")
@@ -45,8 +51,10 @@ func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 		plain(w, http.StatusServiceUnavailable, "no data from the control plane yet"+because(health.Reason))
 	case !s.table.Complete():
 		plain(w, http.StatusServiceUnavailable, lostChanges+because(health.Reason))
-	case health.Stale || health.Outdated != nil || len(s.table.DamagedBuckets()) > 0:
-		plain(w, http.StatusOK, "ready, but "+strings.Join(s.troubles(&health), "; "))
+	case s.disk.isUnreadable.Load():
+		plain(w, http.StatusServiceUnavailable, s.diskTrouble())
+	case len(troubles) > 0:
+		plain(w, http.StatusOK, "ready, but "+strings.Join(troubles, "; "))
 	case !health.Connected:
 		plain(w, http.StatusOK, "ready, with the last known data: the control plane cannot be reached")
 	default:
@@ -57,6 +65,12 @@ func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 
 // troubles returns what is wrong with an edge that answers nevertheless.
 func (s *Server) troubles(h *replica.Health) (all []string) {
+	if trouble := s.diskTrouble(); trouble != "" {
+		all = append(all, trouble)
+	}
+	if s.identityErr != nil {
+		all = append(all, "without changes from the control plane: "+s.identityErr.Error())
+	}
 	switch {
 	case h.Stale && h.Silence > replica.StaleAfter:
 		all = append(all, fmt.Sprintf("stale: no contact with the control plane for %s%s", h.Silence.Round(time.Second), s.rejoin()))

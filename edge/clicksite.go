@@ -32,16 +32,17 @@ func (s *Server) openClicks() (err error) {
 	}
 	customers := &customerVisits{sales: s.sales, seed: maphash.MakeSeed(), logger: logger}
 	s.clicks, err = clicks.Open(clicks.Config{
-		Dir:       dir,
-		MaxBytes:  s.config.ClickBytes,
-		Site:      clickSite{s},
-		Visited:   customers.note,
-		Upstream:  &s.collector,
-		Epoch:     s.lender.Epoch,
-		Now:       s.clock.Now,
-		Logger:    logger.With("part", "clicks"),
-		Step:      s.config.Step,
-		PlainDisk: s.config.IOUring == IOUringOff,
+		Dir:          dir,
+		MaxBytes:     s.config.ClickBytes,
+		SharedMemory: s.config.SharedMemory,
+		Site:         clickSite{s},
+		Visited:      customers.note,
+		Upstream:     &s.collector,
+		Epoch:        s.lender.Epoch,
+		Now:          s.clock.Now,
+		Logger:       logger.With("part", "clicks"),
+		Step:         s.config.Step,
+		PlainDisk:    s.config.IOUring == IOUringOff,
 	})
 	return err
 }

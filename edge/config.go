@@ -99,6 +99,9 @@ type Config struct {
 	ClicksOff  bool
 	ClickBytes int64
 	Uncounted  []netip.Prefix
+	// SharedMemory is a folder in memory that outlives the process, where visits write their clicks. Empty: a killed
+	// process loses those of its last fifth of a second.
+	SharedMemory string
 
 	ReadTimeout  time.Duration // for a whole request; default 10 s
 	WriteTimeout time.Duration // for a whole response; default 10 s

@@ -97,12 +97,7 @@ func (p *testPlane) step(name string) {
 func (s *Server) Replica() feed.Replica { return s.reporter }
 
 // WatchStaleness logs when the edge becomes stale, until stop is called.
-func (s *Server) WatchStaleness() (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	var watching sync.WaitGroup
-	watching.Go(func() { s.replica.WatchStaleness(ctx) })
-	return func() { cancel(); watching.Wait() }
-}
+func (s *Server) WatchStaleness() (stop func()) { return runUntilStopped(s.watchStaleness) }
 
 // Now is the cluster's time.
 func (s *Server) Now() time.Time { return s.clock.Now() }
@@ -281,3 +276,27 @@ func (s *Server) Loop() ring.Answerer { return s.newOnLoop(0) }
 
 // ReleaseAll ends everything but the transfers between visitors and origins.
 func (s *Server) ReleaseAll() { s.release() }
+
+// WatchDisk checks the disk until stop is called.
+func (s *Server) WatchDisk() (stop func()) { return runUntilStopped(s.watchDisk) }
+
+// CollectClicks aggregates clicks until stop is called.
+func (s *Server) CollectClicks() (stop func()) { return runUntilStopped(s.clicks.Run) }
+
+func runUntilStopped(run func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { run(ctx) })
+	return func() { cancel(); running.Wait() }
+}
+
+// PretendHandover makes the edge believe that another process has taken over, until undo is called.
+func (s *Server) PretendHandover() (undo func()) {
+	close(s.handed)
+	return func() { s.handed = make(chan struct{}) }
+}
+
+// WriteOtherFiles writes a sale, and the file with which the disk is checked.
+func (s *Server) WriteOtherFiles() error {
+	return errors.Join(s.sales.Add(&feedpb.Sale{Id: []byte("order")}), s.writeDiskCheck())
+}

@@ -30,6 +30,11 @@ func (s *Server) startFollowing() {
 
 // follow starts the follower, whose mutex is held.
 func (s *Server) follow() {
+	if s.identityErr != nil {
+		s.config.Logger.Error("cannot follow the control plane, serving the last known data", "error", s.identityErr)
+		s.replica.Connected(false, s.identityErr)
+		return
+	}
 	f := &s.follower
 	ctx, cancel := context.WithCancel(context.Background())
 	done, leave, hold := make(chan struct{}), make(chan struct{}), &feed.Hold{}

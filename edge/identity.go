@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,10 @@ func (s *Server) openIdentity() error {
 		return s.checkWithoutIdentity()
 	case errors.Is(err, identity.ErrNone):
 		keys, err = s.join(dir)
+	case errors.Is(err, identity.ErrDamaged):
+		s.identityErr = fmt.Errorf("%w: stop the edge, remove %s, and start the edge with --join and the token that "+
+			"`suodi cluster token --node %s` prints", err, dir, cmp.Or(s.config.ID, "NAME"))
+		return nil
 	case err == nil && s.config.Join != "":
 		err = s.alreadyJoined(dir, keys)
 	}

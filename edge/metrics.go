@@ -25,7 +25,7 @@ type metrics struct {
 	tableBytes, changed, compactions, quarantined *prometheus.Desc
 	repaired, silence                             *prometheus.Desc
 	clicks, clicksUnsent, clickBytes              *prometheus.Desc
-	clicksSaved                                   *prometheus.Desc
+	clicksSaved, diskHung                         *prometheus.Desc
 }
 
 func newMetrics(s *Server) *metrics {
@@ -70,6 +70,7 @@ func newMetrics(s *Server) *metrics {
 		clicksUnsent:   desc("clicks_unsent", "Clicks that are aggregated but not yet received by the control plane."),
 		clickBytes:     desc("clicks_bytes", "Bytes of aggregated clicks on disk."),
 		clicksSaved:    desc("clicks_saved", "1 when clicks are written to disk, 0 when they are only in memory."),
+		diskHung:       desc("disk_hung_seconds", "How long the disk of the data has not responded; 0 unless it is 5 seconds or more.", "dir"),
 		dropped:        desc("classifier_dropped_total", "User agents not parsed because the queue was full."),
 	}
 }
@@ -80,7 +81,7 @@ func (m *metrics) Describe(to chan<- *prometheus.Desc) {
 		m.visits, m.platforms, m.unreadable, m.duration, m.links, m.saving, m.complete, m.connected, m.stale, m.revision, m.head,
 		m.verdicts, m.erred, m.tripped, m.filterBad, m.cacheMisses, m.parsed, m.dropped,
 		m.open, m.ring, m.turnedAway, m.unlogged, m.certExpiry, m.certBad, m.managedExpiry, m.identityExpiry,
-		m.clicks, m.clicksUnsent, m.clickBytes, m.clicksSaved, m.handshakes,
+		m.clicks, m.clicksUnsent, m.clickBytes, m.clicksSaved, m.diskHung, m.handshakes,
 		m.tableBytes, m.changed, m.compactions, m.quarantined, m.repaired, m.silence,
 	} {
 		to <- d
@@ -129,7 +130,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 		counter(m.clicks, stats.Lost, "lost")
 		gauge(m.clicksUnsent, float64(stats.Unsent))
 		gauge(m.clickBytes, float64(stats.DiskBytes))
-		flag(m.clicksSaved, !stats.DiskFull)
+		flag(m.clicksSaved, !stats.DiskFull && !stats.DiskHangs)
 	}
 	if s.certs != nil {
 		for kind, count := range s.certs.Handshakes() {
@@ -146,6 +147,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	if s.identity != nil {
 		gauge(m.identityExpiry, float64(s.identity.NotAfter().Unix()))
 	}
+	gauge(m.diskHung, s.disk.hungFor().Seconds(), s.config.Dir)
 	gauge(m.links, float64(s.table.Links()))
 	flag(m.saving, s.table.Saving() == nil)
 	flag(m.complete, s.table.Whole())

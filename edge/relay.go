@@ -33,7 +33,7 @@ type relay struct {
 // newRelay returns the edge's relay, not serving yet, or nil if none is
 // configured.
 func (s *Server) newRelay() *relay {
-	if s.config.Relay == "" {
+	if s.config.Relay == "" || s.identityErr != nil {
 		return nil
 	}
 	config := feed.ServerConfig{

@@ -76,6 +76,9 @@ func (r *reporter) worstTrouble() string {
 	if !s.table.Complete() {
 		return lostChanges
 	}
+	if trouble := s.diskTrouble(); trouble != "" {
+		return trouble
+	}
 	if err := r.Health().Outdated; err != nil {
 		return err.Error()
 	}
@@ -88,6 +91,9 @@ func (r *reporter) worstTrouble() string {
 	if s.clicks != nil && s.clicks.Stats().DiskFull {
 		return "cannot write clicks to disk: if the process ends, unsent ones are lost"
 	}
+	if err := s.certificateError(); err != nil {
+		return "serving the last good certificate until its files are replaced: " + err.Error()
+	}
 	if trouble := s.origins.Trouble(); trouble != "" {
 		return trouble
 	}
@@ -95,6 +101,19 @@ func (r *reporter) worstTrouble() string {
 		return "the proxy " + proxy.String() + " hides visitors' addresses: add its network to the edge's proxies setting"
 	}
 	return ""
+}
+
+// certificateError returns why the files of a certificate are not in use; nil if all are.
+func (s *Server) certificateError() error {
+	if s.certs == nil {
+		return nil
+	}
+	for _, status := range s.certs.Status() {
+		if status.Err != nil {
+			return status.Err
+		}
+	}
+	return nil
 }
 
 // Explain implements feed.Answerer.

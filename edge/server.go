@@ -36,6 +36,8 @@ import (
 type Server struct {
 	config   Config
 	identity *identity.Keys // nil: not joined; upstreams must be on this machine
+	// identityErr says why the edge has an identity that it cannot use. It then serves what it has, and follows no feed.
+	identityErr error
 
 	// The cluster's data, which the replica keeps up to date.
 	replica     *replica.Replica
@@ -57,6 +59,7 @@ type Server struct {
 	missing   *missing.Tally
 	supply    *supply.Supply
 	log       *accessLog // nil: no access log
+	disk      diskWatch
 	metrics   *metrics
 	registry  *prometheus.Registry
 

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -67,6 +68,9 @@ func (s *Server) open() (server *Server, err error) {
 	if err := s.prepare(); err != nil {
 		return nil, err
 	}
+	if s.identityErr != nil && taken != nil { // the running process still has its identity
+		return nil, s.identityErr
+	}
 	if err := s.openRing(); err != nil {
 		return nil, err
 	}
@@ -100,6 +104,9 @@ func (s *Server) prepare() error {
 	}
 	if err := s.openData(); err != nil {
 		return err
+	}
+	if s.identityErr != nil && !s.table.Whole() {
+		return s.identityErr
 	}
 	if err := s.openServices(); err != nil {
 		return err
@@ -272,5 +279,19 @@ func (s *Server) run(takesOver bool) {
 	if s.handover != nil {
 		s.owned.Go(func() { s.awaitHandover(ctx) })
 	}
-	s.owned.Go(func() { s.replica.WatchStaleness(ctx) })
+	s.owned.Go(func() { s.watchStaleness(ctx) })
+	s.owned.Go(func() { s.watchDisk(ctx) })
+}
+
+// watchStaleness logs when the edge falls behind, until it has handed over: it is not meant to follow the feed then.
+func (s *Server) watchStaleness(ctx context.Context) {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	watching.Go(func() { s.replica.WatchStaleness(ctx) })
+	select {
+	case <-s.handed:
+	case <-ctx.Done():
+	}
 }

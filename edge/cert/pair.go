@@ -1,6 +1,7 @@
 package cert
 
 import (
+	"bytes"
 	"crypto/ecdsa"
 	"crypto/ed25519"
 	"crypto/tls"
@@ -67,6 +68,12 @@ func (p Pair) read() (*tls.Certificate, error) {
 		return nil, fmt.Errorf("certificate %s: it contains no domain name (subject alternative name)", p.Certificate)
 	}
 	return &certificate, nil
+}
+
+// endsEarly reports whether a PEM file ends within a block, which readers of PEM ignore.
+func endsEarly(name string) bool {
+	text, err := os.ReadFile(name)
+	return err == nil && bytes.Count(text, []byte("-----BEGIN")) > bytes.Count(text, []byte("-----END"))
 }
 
 // namesOf returns the names that a certificate is for, in lower case.

@@ -62,6 +62,7 @@ type Store struct {
 	config Config
 	tls    *tls.Config
 	index  atomic.Pointer[index]
+	status atomic.Pointer[[]Status] // as of the last reload, which may be waiting for a disk
 
 	mu         sync.Mutex
 	loaded     []loaded
@@ -170,6 +171,7 @@ func (s *Store) Reload() error {
 	if changed {
 		s.reindex()
 	}
+	s.noteStatus()
 	return errors.Join(errs...)
 }
 
@@ -216,6 +218,9 @@ func (l *loaded) refresh(logger *slog.Logger) bool {
 		// Only one of the files may have been replaced yet: retry at every check.
 		return l.fail(logger, err)
 	}
+	if l.certificate != nil && endsEarly(l.pair.Certificate) { // its chain is incomplete, which only visitors would notice
+		return l.fail(logger, fmt.Errorf("certificate %s: the file is cut short", l.pair.Certificate))
+	}
 	if l.certificate != nil {
 		logger.Info("certificate reloaded", "file", l.pair.Certificate, "names", namesOf(certificate), "not_after", certificate.Leaf.NotAfter)
 	}
@@ -232,9 +237,10 @@ func (l *loaded) fail(logger *slog.Logger, err error) bool {
 }
 
 // Status returns the state of the pairs, in their order.
-func (s *Store) Status() []Status {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (s *Store) Status() []Status { return slices.Clone(*s.status.Load()) }
+
+// noteStatus updates what Status returns. The mutex is held.
+func (s *Store) noteStatus() {
 	var all []Status
 	for _, l := range s.loaded {
 		status := Status{Pair: l.pair, Err: l.err}
@@ -243,5 +249,5 @@ func (s *Store) Status() []Status {
 		}
 		all = append(all, status)
 	}
-	return all
+	s.status.Store(&all)
 }

@@ -101,6 +101,11 @@ var alerts = []alert{
 		summary: "{{ $labels.instance }} cannot write its links to disk; after a restart, it would serve older ones",
 	},
 	{
+		name: "SuodiEdgeDiskHangs", severity: "page", wait: "30s", run: "suodi fleet",
+		when:    `suodi_edge_disk_hung_seconds > 0`,
+		summary: "the disk of {{ $labels.dir }} on {{ $labels.instance }} is not responding",
+	},
+	{
 		name: "SuodiVisitsFail", severity: "page", wait: "1m", run: "suodi fleet",
 		when: `sum by (instance) (rate(suodi_edge_visits_total{answer=~"` + failedVisits + `"}[2m]))` +
 			` / sum by (instance) (rate(suodi_edge_visits_total[2m])) > 0.001`,

@@ -6,6 +6,8 @@ import "errors"
 var (
 	// ErrNone says that a folder holds no identity: the node has not joined.
 	ErrNone = errors.New("no identity")
+	// ErrDamaged says that the files of an identity are not what was written.
+	ErrDamaged = errors.New("damaged")
 	// ErrNoCertificate says that a peer has presented none.
 	ErrNoCertificate = errors.New("no certificate")
 	// ErrUntrusted says that a certificate was not issued by our authority.

@@ -97,7 +97,8 @@ func read(dir string) (*pair, error) {
 		if err == nil {
 			return p, nil
 		}
-		keyErr = fmt.Errorf("identity: %s: %w; remove the folder to join again", dir, err)
+		keyErr = fmt.Errorf("identity: %s is %w: %w; remove the folder to join again",
+			suspects(dir, ca, certificate), ErrDamaged, err)
 	}
 	if key, err := readKey(next); err == nil {
 		if p, err := newPair(ca, certificate, key); err == nil {
@@ -108,6 +109,17 @@ func read(dir string) (*pair, error) {
 		}
 	}
 	return nil, keyErr
+}
+
+// suspects names the files of which one is the reason that they do not form a pair.
+func suspects(dir string, authority, certificate []byte) string {
+	if _, _, err := parseAuthority(authority); err != nil {
+		return filepath.Join(dir, authorityFile)
+	}
+	if _, err := decodeCertificate(certificate); err != nil {
+		return filepath.Join(dir, certificateFile)
+	}
+	return fmt.Sprintf("%s, %s or %s in %s", certificateFile, keyFile, authorityFile, dir)
 }
 
 // ID returns the node's identity.

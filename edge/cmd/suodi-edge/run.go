@@ -21,6 +21,9 @@ import (
 	"suodi/edge"
 )
 
+// logPatience is how long the program waits for its log when it has started, and when it ends.
+const logPatience = 2 * time.Second
+
 // errUsage means that the command line or the configuration is wrong.
 var errUsage = errors.New("see suodi-edge --help")
 
@@ -47,7 +50,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if settings.checkReady {
 		return checkReady(settings.Admin)
 	}
-	logger, err := settings.logger(stderr)
+	var logger *slog.Logger
+	log := logging.NewQueue(stderr, func(lines int) { logger.Warn("dropped lines of this log, which was too slow", "lines", lines) })
+	defer log.Flush(logPatience)
+	logger, err = settings.logger(log)
 	if err != nil {
 		return err
 	}
@@ -63,6 +69,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	log.Flush(logPatience)
 	// Scripts that start the edge read its addresses from this line.
 	where := fmt.Sprintf("edge=%s admin=%s", server.Address(), server.AdminAddress())
 	if server.TLSAddress() != "" {

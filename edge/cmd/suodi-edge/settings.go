@@ -373,6 +373,7 @@ func (s *settings) config(logger *slog.Logger) (edge.Config, error) {
 		PostQuantumOff:        !s.PostQuantum,
 		ClicksOff:             !s.Clicks,
 		ClickBytes:            int64(s.ClicksDisk) << 20,
+		SharedMemory:          sharedMemory(),
 		IdleTimeout:           s.IdleTimeout,
 		DrainDelay:            s.DrainDelay,
 		LeaseWait:             s.LeaseWait,
