@@ -84,7 +84,7 @@ linters:
           control/feature/domains/domainfile|\
           control/feature/filters|\
           control/feature/filters/namedlist|\
-          control/feature/filters/staging|\
+          control/feature/filters/vetting|\
           control/feature/fleet|\
           control/feature/groups|\
           control/feature/groups/care|\

@@ -29,7 +29,6 @@ import (
 	"suodi/control/cluster/source"
 	"suodi/control/console"
 	"suodi/control/feature/filters/blocklist"
-	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/stats/clickhouse"
 	"suodi/control/feature/stats/collect"
 	"suodi/control/leader"
@@ -218,7 +217,7 @@ func (s *Server) compose() {
 	s.country, _ = country.Open(country.Config{Path: c.CountryDB, Logger: c.Logger.With("part", "country")}) // fails only for a negative interval
 	s.admin = api.New(api.Config{
 		Backend: s.node, Cluster: s.node, Now: s.node.Now, WaitingClicks: s.node.WaitingClicks, Node: s.node.ID(), Version: c.Version,
-		Runner: rollout.HostRunner{Go: c.GoFilters}, ForecastPatience: c.ForecastPatience,
+		GoFilters: c.GoFilters, ForecastPatience: c.ForecastPatience,
 		Logger: c.Logger.With("part", "api"), Gatherer: s.registry, Registerer: s.registry,
 		Alive: s.node.Alive, Origin: c.consoleOrigin(),
 		Ready: s.node.ReadIndex, Debug: debugHandler(), NoteEvery: c.NoteEvery, Search: s.searchIndex(), Details: s.details,

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -58,7 +58,7 @@ func NewPushes(links uint64, versions int) (*Pushes, error) {
 // addVersion adds the delta that puts the next version in force.
 func (p *Pushes) addVersion() error {
 	version := uint64(len(p.deltas)) + 1
-	set, err := rollout.Compile(fmt.Appendf(nil, pushedRules, version), visit.Shipped())
+	set, err := vetting.Compile(fmt.Appendf(nil, pushedRules, version), visit.Shipped())
 	if err != nil {
 		return err
 	}

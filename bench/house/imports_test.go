@@ -51,6 +51,16 @@ var houseLists = []allowed{
 		"a visit reaches links, leases and clicks through interfaces, so that it is the same behind every door",
 	},
 	{
+		modelEdge,
+		[]string{
+			"suodi/edge/answer", "suodi/edge/click", "suodi/edge/page", "suodi/edge/rate",
+			"suodi/control/feature/filters/namedlist", "suodi/control/state/...", "suodi/control/access/...",
+			"suodi/control/protocol/...", "suodi/control/lib/...", "suodi/raftstore/...", "suodi/wasm/...",
+		},
+		"a visit must mean the same in a forecast as on an edge, so the model edge runs the code that answers it, " +
+			"but no door, table or replica",
+	},
+	{
 		"suodi/control/protocol/...",
 		[]string{"suodi/control/lib/...", "suodi/wasm/abi", "suodi/wasm/visit/..."},
 		"edges link what both sides must agree on, and nothing of how a control plane works",
@@ -69,14 +79,20 @@ type forbidden struct {
 	to     []string // packages that they must not import, in the same form
 	// through forbids indirect imports, too.
 	through bool
-	reason  string
+	// unlessBy is a package whose own imports are not held against those that import it.
+	unlessBy string
+	reason   string
 }
+
+// modelEdge is the one package of the control plane that imports the edge.
+const modelEdge = "suodi/control/feature/filters/model"
 
 // houseRules forbid imports where a list of allowed ones would only repeat the code. Other
 // imports are allowed.
 var houseRules = append(featureRules(), []forbidden{
 	{
 		from: "suodi/control/...", to: []string{"suodi/edge/...", "suodi/bench/..."}, through: true,
+		except: []string{modelEdge}, unlessBy: modelEdge,
 		reason: "a control plane runs without an edge; suodi dev starts one as a process",
 	},
 	{
@@ -282,7 +298,7 @@ func violations(graph map[string]node) (found []string) {
 			if !matches(path, list.from) {
 				continue
 			}
-			if chain := chainTo(graph, path, true, func(to string) bool {
+			if chain := chainTo(graph, path, func(string) bool { return true }, func(to string) bool {
 				return matches(to, "suodi/...") && !matches(to, list.from) && !slices.ContainsFunc(list.may, func(p string) bool { return matches(to, p) })
 			}); chain != nil {
 				found = append(found, fmt.Sprintf("%s: %s", strings.Join(chain, " → "), list.reason))
@@ -292,7 +308,7 @@ func violations(graph map[string]node) (found []string) {
 			if !matches(path, rule.from) || slices.ContainsFunc(rule.except, func(p string) bool { return matches(path, p) }) {
 				continue
 			}
-			if chain := chainTo(graph, path, rule.through, func(to string) bool {
+			if chain := chainTo(graph, path, rule.follows, func(to string) bool {
 				return slices.ContainsFunc(rule.to, func(p string) bool { return matches(to, p) && !ownFamily(to, rule.from) })
 			}); chain != nil {
 				found = append(found, fmt.Sprintf("%s: %s", strings.Join(chain, " → "), rule.reason))
@@ -302,7 +318,7 @@ func violations(graph map[string]node) (found []string) {
 			if !matches(path, rule.from) {
 				continue
 			}
-			if chain := chainTo(graph, path, rule.through, func(to string) bool {
+			if chain := chainTo(graph, path, func(string) bool { return rule.through }, func(to string) bool {
 				return !graph[to].Standard && !matches(to, "suodi/...") && !slices.ContainsFunc(rule.may, func(p string) bool { return matches(to, p) })
 			}); chain != nil {
 				found = append(found, fmt.Sprintf("%s: %s", strings.Join(chain, " → "), rule.reason))
@@ -317,6 +333,9 @@ func violations(graph map[string]node) (found []string) {
 	return found
 }
 
+// follows reports whether the rule also holds for what an imported package imports.
+func (f forbidden) follows(imported string) bool { return f.through && imported != f.unlessBy }
+
 // ownFamily reports whether a package belongs to those of a rule, which may import each other.
 func ownFamily(path, from string) bool { return from != "suodi/..." && matches(path, from) }
 
@@ -328,7 +347,7 @@ func matches(path, pattern string) bool {
 
 // chainTo returns the shortest import chain from a package to a wanted one; nil when there is
 // none.
-func chainTo(graph map[string]node, from string, through bool, wanted func(string) bool) []string {
+func chainTo(graph map[string]node, from string, follows, wanted func(string) bool) []string {
 	came := map[string]string{from: ""}
 	for queue := []string{from}; len(queue) > 0; queue = queue[1:] {
 		for _, to := range graph[queue[0]].Imports {
@@ -343,7 +362,7 @@ func chainTo(graph map[string]node, from string, through bool, wanted func(strin
 				}
 				return chain
 			}
-			if through {
+			if follows(to) {
 				queue = append(queue, to)
 			}
 		}
@@ -449,6 +468,8 @@ func TestImportRules(t *testing.T) {
 		{"the catalog changes many links", map[string]string{"suodi/control/state/catalog": "suodi/control/feature/transfer/bulk"}, "suodi/control/state/catalog → suodi/control/feature/transfer/bulk: arrows run"},
 		{"the cluster knows its leader's work", map[string]string{"suodi/control/cluster": "suodi/control/leader"}, "suodi/control/cluster → suodi/control/leader: a node is a member"},
 		{"control knows the edge", map[string]string{"suodi/control/api": "suodi/edge/page"}, "suodi/control/api → suodi/edge/page: a control plane runs without"},
+		{"a forecast asks the model edge", map[string]string{"suodi/control/api": modelEdge, modelEdge: "suodi/edge/answer"}, ""},
+		{"the model edge has a table", map[string]string{modelEdge: "suodi/edge/table"}, modelEdge + " → suodi/edge/table: a visit must"},
 		{"state knows links", map[string]string{"suodi/raftstore": "suodi/control/protocol/link"}, "suodi/raftstore → suodi/control/protocol/link: replicated state"},
 		{"filters know links", map[string]string{"suodi/wasm/visit": "suodi/control/protocol/link"}, "suodi/wasm/visit → suodi/control/protocol/link: filters know visits"},
 		{"links know filters", map[string]string{"suodi/control/protocol/link": "suodi/wasm/abi"}, "suodi/control/protocol/link → suodi/wasm/abi: all packages share"},

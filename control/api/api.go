@@ -19,7 +19,6 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/access/signin"
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/rollout"
 	"suodi/control/feature/fleet"
 	"suodi/control/feature/people"
 	"suodi/control/lib/country"
@@ -50,8 +49,8 @@ type Config struct {
 	Ready func(ctx context.Context) error
 	// Alive returns why the node itself is broken, or nil; for /healthz. It must not wait. Nil: it never is.
 	Alive func() error
-	// Runner runs filters for forecasts; nil: on a host of this process.
-	Runner rollout.Runner
+	// GoFilters admits filters of class go.
+	GoFilters bool
 	// ForecastPatience is the least time that each step of a forecast gets; 0: a few seconds.
 	ForecastPatience time.Duration
 	// WebhookAddresses allows webhooks at some addresses that are not public; nil: none.

@@ -35,10 +35,11 @@ func visitedBy(t *testing.T, people int, change func(i int, v *abi.Visit)) *node
 	return withVisits(t, visitsTo(t, link.Key{Domain: "go.example.com", Slug: "a"}, people, change))
 }
 
-// withVisits returns a node whose edge has seen some visits.
+// withVisits returns a node whose edge has seen some visits. The link go.example.com/a is there.
 func withVisits(t *testing.T, visits []feed.SampledVisit) *node {
 	t.Helper()
 	n := open(t)
+	n.do("POST", "/v1/links", `{"slug":"a","url":"https://example.org/","allow":["browser"]}`).want(201)
 	e := n.connect("e")
 	e.set(func() { e.visits = visits })
 	return n
@@ -60,9 +61,13 @@ func visitsTo(t *testing.T, to link.Key, people int, change func(i int, v *abi.V
 			OS:        found.OS,
 			IP:        netip.AddrFrom4([4]byte{198, 51, byte(i), 0}).As16(),
 			Hash:      uint64(i*50) << 32,
+			Country:   [2]byte{'Z', 'Z'},
+			Host:      []byte(to.Domain),
+			Slug:      []byte(to.Slug),
 		}
 		v.Allow.Add(browser.Number)
 		change(i, &v)
+		v.Path = append([]byte{'/'}, v.Slug...)
 		record := make([]byte, abi.BufferSize)
 		size, err := v.Encode(record, abi.AllFacts, nil)
 		if err != nil {
@@ -116,7 +121,7 @@ func riskyChanges() map[string]riskyChange {
 			"/v1/filters/x?promote=canary&percent=99",
 			everybody,
 			"x",
-			`refuse 198 of 200 visits by people; the cause is the filter x`,
+			`refuse 198 of 200 visits by people; the cause is the rule`,
 		},
 		"a canary that grows": {
 			func(n *node) { n.push("x?promote=canary&strict=true", everybody).want(201) },
@@ -408,6 +413,9 @@ func TestTryOnALog(t *testing.T) {
 		}
 		return n.do("POST", "/v1/filters/x/try", string(body))
 	}
+	for _, slug := range []string{"old", "new", "other"} {
+		n.state.AddLink(slug, "https://example.org/")
+	}
 	var log []byte
 	for _, slug := range []string{"old", "new", "new", "other"} {
 		log = fmt.Appendf(log, "192.0.2.1 - - [01/Oct/2026:10:00:00 +0000] \"GET /%s HTTP/1.1\" 302 0 \"-\" %q\n", slug, safari)
@@ -419,6 +427,9 @@ func TestTryOnALog(t *testing.T) {
 		is(3, "changed").
 		is("pass→deny", "by_answer", 0, "name").
 		is("go.example.com/new", "by_link", 0, "name")
+	// A filter for links does not see a path that has none now, whatever the log says.
+	n.do("DELETE", "/v1/links/go.example.com/new", "")
+	try(log).want(200).is(1, "changed")
 	try([]byte("a diary\n")).problem(422, "no line of the log is a request")
 	try(make([]byte, 8<<20+1)).problem(413, "suodi filter try")
 }

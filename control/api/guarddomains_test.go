@@ -42,6 +42,7 @@ func TestGuardLooksForTheAliasThatVisitorsUse(t *testing.T) {
 		visits[i].Host = []byte("www.example.com")
 	}
 	n := withVisits(t, visits)
+	n.do("PATCH", "/v1/links/go.example.com/a", `{"aliases":["poster"]}`).want(200)
 	n.do("PUT", "/v1/domains/new.example", `{}`).want(200)
 	n.do("POST", "/v1/links", `{"domain":"new.example","slug":"a","url":"https://example.org/"}`).want(201)
 	n.do("PATCH", "/v1/domains/new.example?strict=true", `{"default":true}`).problem(409, "refuse 200 of 200")
@@ -57,6 +58,7 @@ func TestGuardKnowsCapitalsOnQuietDomains(t *testing.T) {
 		visitsTo(t, link.Key{Domain: "quiet.example", Slug: "a"}, 100, inCapitals),
 	))
 	n.do("PUT", "/v1/domains/quiet.example", `{"fold_case":true}`).want(200)
+	n.do("POST", "/v1/links", `{"domain":"quiet.example","slug":"a","url":"https://example.org/"}`).want(201)
 	n.do("PATCH", "/v1/domains/quiet.example?strict=true", `{"fold_case":false}`).
 		problem(409, "refuse 100 of 100", "the domain quiet.example")
 }
@@ -70,6 +72,7 @@ func TestGuardKnowsWhoNeedsFoldedCase(t *testing.T) {
 	t.Parallel()
 	for slug, status := range map[string]int{"A": 409, "a": 200, "a/Tea": 200} {
 		n := askingFor(t, slug)
+		n.do("PATCH", "/v1/links/go.example.com/a", `{"forward":{"path":true}}`).want(200)
 		n.do("PATCH", "/v1/domains/go.example.com?strict=true", `{"fold_case":true}`).want(200)
 		n.do("PATCH", "/v1/domains/go.example.com?strict=true", `{"fold_case":false}`).want(status)
 	}

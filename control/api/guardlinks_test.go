@@ -15,7 +15,6 @@ import (
 func withVisitedLink(t *testing.T) *node {
 	t.Helper()
 	n := visited(t)
-	n.do("POST", "/v1/links", `{"slug":"a","url":"https://example.org/"}`).want(201)
 	n.do("POST", "/v1/links", `{"slug":"quiet","url":"https://example.org/"}`).want(201)
 	n.push("x?promote=all&chain=no&confirm=x", oneRule(`when: "true", then: deny`)).want(201)
 	byTag := strings.Replace(oneRule(`when: '"closed" in link.tags', then: deny`), "name: x", "name: y", 1)
@@ -107,13 +106,13 @@ func askingFor(t *testing.T, slug string) *node {
 
 func TestGuardKnowsHowVisitsFindTheirLinks(t *testing.T) {
 	t.Parallel()
-	const promo = `{"slug":"a","url":"https://example.org/","aliases":["poster"],"forward":{"path":true}}`
+	const promo = `{"aliases":["poster"],"forward":{"path":true}}`
 	const noAliases, noPaths = `"aliases":[]`, `"forward":{"path":false}`
 	for slug, harmful := range map[string][]string{
 		"a": nil, "poster": {noAliases}, "a/tea": {noPaths}, "poster/tea": {noAliases, noPaths},
 	} {
 		n := askingFor(t, slug)
-		n.do("POST", "/v1/links", promo).want(201)
+		n.do("PATCH", "/v1/links/go.example.com/a", promo).want(200)
 		for _, fields := range []string{noAliases, noPaths} {
 			answer := n.do("POST", "/v1/guard/links?strict=true", announced("a", fields))
 			if slices.Contains(harmful, fields) {

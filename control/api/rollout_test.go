@@ -195,13 +195,15 @@ func TestForecast(t *testing.T) {
 		n.push("x?forecast=1", ruleSet("x", "wechat")).want(201).is("none of the connected edges responded", "forecast", "unavailable")
 		e := n.connect("e")
 		wechat := uint8(n.do("GET", "/v1/platforms/wechat", "").get("number").(float64))
+		n.state.AddLink("a", "https://example.org/")
 		for i := range 10 {
 			v := abi.Visit{
-				Facts: abi.FactPlatforms | abi.FactUserAgent | abi.FactIP | abi.FactCountry, Platform: wechat, Country: [2]byte{'C', 'N'},
+				Host: []byte("go.example.com"), Path: []byte("/a"),
+				Facts: abi.AllFacts &^ abi.FactLanguage, Platform: wechat, Country: [2]byte{'C', 'N'},
 				UserAgent: fmt.Append(nil, "agent ", i), IP: [16]byte{10: 0xff, 11: 0xff, 12: 203, 13: 0, 14: 113, 15: 9},
 			}
 			if i < 4 {
-				v.Platforms.Add(wechat)
+				v.UserAgent = append(v.UserAgent, " MicroMessenger/8.0.49"...)
 			}
 			var record [abi.BufferSize]byte
 			size, err := v.Encode(record[:], abi.AllFacts, nil)
@@ -213,7 +215,7 @@ func TestForecast(t *testing.T) {
 		// Version 2 is not in force, so version 3 is compared with version 1.
 		out := n.push("x", ruleSet("x", "wechat")).want(201).is("10", "forecast", "visits").is("4", "forecast", "changed").
 			is("map[pass→deny:4]", "forecast", "from_to").is("wechat", "forecast", "examples", 0, "platform").
-			is("agent 0", "forecast", "examples", 0, "user_agent").is("CN", "forecast", "examples", 0, "country")
+			is("agent 0 MicroMessenger/8.0.49", "forecast", "examples", 0, "user_agent").is("CN", "forecast", "examples", 0, "country")
 		if strings.Contains(string(out.body), "203.0.113") {
 			t.Errorf("the response contains an address: %s", out.body)
 		}

@@ -13,15 +13,15 @@ import (
 	"suodi/wasm/abi"
 )
 
-// sampled lets the edge report recent visits by people: n in all, of which some are in WeChat.
-func (e *edge) sampled(t *testing.T, wechat uint8, n, inWeChat int) {
+// sampled lets the edge report recent visits by people to the link a: n in all, of which some are in WeChat.
+func (e *edge) sampled(t *testing.T, n, inWeChat int) {
 	t.Helper()
 	e.set(func() {
 		e.visits = nil
 		for i := range n {
-			v := abi.Visit{Facts: abi.FactPlatforms | abi.FactUserAgent, UserAgent: []byte("agent")}
+			v := abi.Visit{Facts: abi.AllFacts, Host: []byte("go.example.com"), Path: []byte("/a"), UserAgent: []byte(safari)}
 			if i < inWeChat {
-				v.Platforms.Add(wechat)
+				v.UserAgent = []byte(safari + " MicroMessenger/8.0.49")
 			}
 			var record [abi.BufferSize]byte
 			size, err := v.Encode(record[:], abi.AllFacts, nil)
@@ -38,9 +38,9 @@ func TestSurprisingVersion(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := open(t)
-		wechat := uint8(n.do("GET", "/v1/platforms/wechat", "").get("number").(float64))
+		n.state.AddLink("a", "https://example.org/")
 		e := n.connect("e")
-		e.sampled(t, wechat, 200, 41)
+		e.sampled(t, 200, 41)
 		// Hiding the forecast hides no surprise.
 		for _, query := range []string{"", "&forecast=0", "&confirm=y"} {
 			n.push("x?promote=all"+query, ruleSet("x", "wechat")).problem(409, "41 of the last 200 visits by people", "filter's name", unconfirmed, `"diverted":41`, `"diverts":41`)
@@ -56,8 +56,8 @@ func TestSurprisingVersion(t *testing.T) {
 		n.push("v?promote=canary&percent=100", ruleSet("v", "wechat")).problem(409, unconfirmed)
 		n.push("v", ruleSet("v", "wechat")).want(201)
 		spare := n.connect("a")
-		spare.sampled(t, wechat, 5, 0)
-		e.sampled(t, wechat, 200, 60)
+		spare.sampled(t, 5, 0)
+		e.sampled(t, 200, 60)
 		for _, canary := range []string{"", `"canary":{"percent":100}`, `"canary":{"edges":["a","e"]}`} {
 			n.do("POST", "/v1/filters/v/promote", "{"+canary+"}").problem(409, unconfirmed)
 		}
@@ -70,13 +70,13 @@ func TestSurprisingVersion(t *testing.T) {
 		for _, each := range []*edge{spare, e} {
 			each.set(func() { each.busy = false })
 		}
-		spare.sampled(t, wechat, 0, 0)
+		spare.sampled(t, 0, 0)
 
-		e.sampled(t, wechat, 200, 40) // a fifth
+		e.sampled(t, 200, 40) // a fifth
 		n.push("y?promote=all", ruleSet("y", "wechat")).want(201)
-		e.sampled(t, wechat, 99, 99) // too few to tell
+		e.sampled(t, 99, 99) // too few to tell
 		n.push("z?promote=all", ruleSet("z", "wechat")).want(201)
-		e.sampled(t, wechat, 200, 200)
+		e.sampled(t, 200, 200)
 		n.push("w?promote=all&confirm=w&forecast=0", ruleSet("w", "wechat")).want(201).is(nil, "forecast")
 	})
 }

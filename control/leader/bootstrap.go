@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"suodi/control/cluster"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -184,7 +184,7 @@ func ensurePlatformFilter(r raftstore.Reader) ([]*statepb.Operation, error) {
 	}
 	return []*statepb.Operation{{Operation: &statepb.Operation_StageFilter{StageFilter: &statepb.StageFilter{
 		Name: state.PlatformFilter, Module: filters.Platform, Source: []byte(filters.PlatformSource), Manifest: manifest,
-		Memory: rollout.Memory(module), Promote: true,
+		Memory: vetting.Memory(module), Promote: true,
 	}}}}, nil
 }
 

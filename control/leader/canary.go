@@ -6,37 +6,37 @@ import (
 	"slices"
 
 	"suodi/control/cluster"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/canary"
 	"suodi/control/protocol/feed"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
 
-// canaries implements rollout.Fleet: the filters under trial.
+// canaries implements canary.Fleet: the filters under trial.
 type canaries struct{ node *cluster.Node }
 
-// Leads implements rollout.Fleet.
+// Leads implements canary.Fleet.
 func (c canaries) Leads() bool { return c.node.Leads() }
 
-func (c canaries) Canaries() (list []rollout.Canary, err error) {
+func (c canaries) Canaries() (list []canary.Canary, err error) {
 	err = c.node.View(func(v *raftstore.View) error {
 		filters, err := state.Filters(v)
 		for _, filter := range filters {
-			canary := filter.GetCanary()
-			if canary == nil {
+			running := filter.GetCanary()
+			if running == nil {
 				continue
 			}
 			events, err := state.Events(v, filter.GetName())
 			if err != nil {
 				return err
 			}
-			t := canary.GetTrial()
-			list = append(list, rollout.Canary{
-				Filter: filter.GetName(), Started: feed.ToRevision(canary.GetStarted()),
-				InForce: filter.GetCurrent(), Version: canary.GetVersion(), Edges: t.GetEdges(),
-				IsFirstRun: isFirstRun(events, canary.GetVersion()),
-				Thresholds: rollout.Thresholds{
+			t := running.GetTrial()
+			list = append(list, canary.Canary{
+				Filter: filter.GetName(), Started: feed.ToRevision(running.GetStarted()),
+				InForce: filter.GetCurrent(), Version: running.GetVersion(), Edges: t.GetEdges(),
+				IsFirstRun: isFirstRun(events, running.GetVersion()),
+				Thresholds: canary.Thresholds{
 					MaxFailures: t.GetMaxFailures(), MaxChange: t.GetMaxChange(), MinVisits: uint64(t.GetMinVisits()),
 				},
 			})
@@ -60,20 +60,20 @@ func isFirstRun(events []*statepb.FilterEvent, version uint32) bool {
 	)
 }
 
-func (c canaries) Readings(filter string) (readings []rollout.Reading) {
+func (c canaries) Readings(filter string) (readings []canary.Reading) {
 	for _, edge := range c.node.Edges() {
-		r := rollout.Reading{Edge: edge.ID, Boot: edge.Boot, Errors: map[uint32]string{}}
+		r := canary.Reading{Edge: edge.ID, Boot: edge.Boot, Errors: map[uint32]string{}}
 		for _, status := range edge.Filters {
 			if status.GetName() == filter && status.GetError() != "" {
 				r.Errors[status.GetVersion()] = status.GetError()
 			}
 		}
 		if edge.Reported {
-			r.Tallies = map[uint32]rollout.Tally{}
+			r.Tallies = map[uint32]canary.Tally{}
 		}
 		for _, t := range edge.Tallies {
 			if t.GetName() == filter {
-				tally := rollout.Tally{
+				tally := canary.Tally{
 					Passed: t.GetPassed(), Allowed: t.GetAllowed(), Denied: t.GetDenied(), Guided: t.GetGuided(),
 					Routed: t.GetRouted(), Failed: t.GetFailed(), Erred: t.GetErred(),
 				}
@@ -87,10 +87,10 @@ func (c canaries) Readings(filter string) (readings []rollout.Reading) {
 }
 
 // Halt proposes the halt. A canary that was replaced meanwhile counts as halted.
-func (c canaries) Halt(ctx context.Context, canary rollout.Canary, reason string) error {
+func (c canaries) Halt(ctx context.Context, harmful canary.Canary, reason string) error {
 	result, err := c.node.Propose(ctx, &statepb.Command{Actor: system, Operations: []*statepb.Operation{
 		{Operation: &statepb.Operation_HaltCanary{HaltCanary: &statepb.HaltCanary{
-			Name: canary.Filter, Started: feed.FromRevision(canary.Started), Reason: reason,
+			Name: harmful.Filter, Started: feed.FromRevision(harmful.Started), Reason: reason,
 		}}},
 	}})
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"suodi/control/cluster"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/canary"
 	"suodi/control/feature/stats/collect"
 	"suodi/control/leader/certificates"
 	"suodi/control/protocol/clicks"
@@ -81,7 +81,7 @@ func (l *Leader) Run(ctx context.Context) {
 	logger := l.config.Logger.With("part", "autopilot")
 	pilot := &autopilot{node: l.config.Node, begin: l.bootstrap, logger: logger, finalizer: finalizer{node: l.config.Node, logger: logger}}
 	trash := newTrashCollector(l.config)
-	guard := rollout.NewGuard(rollout.GuardConfig{
+	supervisor := canary.NewSupervisor(canary.SupervisorConfig{
 		Fleet: canaries{l.config.Node}, Interval: l.config.JudgeEvery, Logger: l.config.Logger.With("part", "rollout"),
 	})
 	compactor := collect.NewCompactor(collect.Config{
@@ -97,7 +97,7 @@ func (l *Leader) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	for _, run := range []func(context.Context){
 		ordered.Run, pilot.run, trash.run, (&visitorKeys{node: l.config.Node, logger: l.config.Logger.With("part", "clicks")}).run,
-		l.eachMinute("clock", "cannot confirm the time, so nothing expires; retrying", confirmTime), guard.Run, newLinkChecker(l.config).Run, newWebhookDispatcher(l.config).Run, compactor.Run,
+		l.eachMinute("clock", "cannot confirm the time, so nothing expires; retrying", confirmTime), supervisor.Run, newLinkChecker(l.config).Run, newWebhookDispatcher(l.config).Run, compactor.Run,
 		keeper.run, newListFetcher(l.config).run,
 		l.eachMinute("live codes", "cannot send reminders about groups that need a new code, retrying", remind),
 	} {

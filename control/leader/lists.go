@@ -13,9 +13,10 @@ import (
 
 	"suodi/control/cluster"
 	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/feature/filters/namedlist"
-	"suodi/control/feature/filters/risk"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/feature/transfer/exchange"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/list"
@@ -38,7 +39,7 @@ type listFetcher struct {
 	node   *cluster.Node
 	client *http.Client
 	logger *slog.Logger
-	risks  *risk.Assessor
+	risks  *guard.Assessor
 	tried  map[string]listTry // by name
 
 	toChinese func(string) (string, bool)
@@ -64,10 +65,9 @@ func newListFetcher(config Config) *listFetcher {
 		client: &http.Client{Transport: transport, Timeout: time.Minute},
 		logger: config.Logger.With("part", "lists"),
 		tried:  map[string]listTry{},
-		risks: &risk.Assessor{
-			Stage:   &staging.Stage{Backend: config.Node},
-			Catalog: catalog.NewCache(),
-			Now:     config.Node.Now,
+		risks: &guard.Assessor{
+			Forecaster: &forecast.Forecaster{Admitter: &vetting.Admitter{Backend: config.Node}, Now: config.Node.Now},
+			Catalog:    catalog.NewCache(),
 		},
 		toChinese: config.ToChinese,
 	}
@@ -155,7 +155,7 @@ func (f *listFetcher) propose(ctx context.Context, operation *statepb.Operation)
 // fetchedList is what the entries that were fetched for a list mean.
 type fetchedList struct {
 	differs bool
-	change  risk.Change
+	change  guard.Change
 	// risks says how they would harm many visitors. Nobody is there to confirm them, so a strict guard holds them back.
 	risks      string
 	isHeldBack bool
@@ -187,13 +187,13 @@ func (f *listFetcher) assess(
 	if err != nil || !fetched.differs || len(users[name]) == 0 {
 		return fetched, err
 	}
-	fetched.change = risk.Change{
+	fetched.change = guard.Change{
 		Kind: "list",
 		Name: name,
-		Make: risk.Replacing(&statepb.PutBlocklist{List: l.Blocklist}, entries),
+		Make: guard.Replacing(&statepb.PutBlocklist{List: l.Blocklist}, entries),
 	}
 	findings, err := f.risks.Assess(ctx, fetched.change)
-	fetched.risks = risk.Join(findings)
+	fetched.risks = guard.Join(findings)
 	fetched.isHeldBack = isStrict && len(findings) > 0
 	return fetched, err
 }

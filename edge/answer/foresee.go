@@ -15,7 +15,7 @@ import (
 type Premises struct {
 	// Link stands for the link at a slug that has none; nil: nothing does.
 	Link link.Record
-	// IsMissing says that an origin answers the request with 404.
+	// IsMissing says that the origin has answered the request with 404, as in AnswerMissing.
 	IsMissing bool
 	// OpenAt is the time by which links open and expire; zero: that of the visit.
 	OpenAt time.Time
@@ -24,13 +24,12 @@ type Premises struct {
 	// Amend replaces facts that the caller knows better, before the first filter gets them; nil: it knows none.
 	Amend func(*abi.Visit)
 	// Call runs each filter in place of Slot.Call; nil: that does.
-	Call func(slot *wasm.Slot, place int, params []byte) wasm.Outcome
+	Call func(slot *wasm.Slot, position int, params []byte) wasm.Outcome
 }
 
 // Fate is how a foreseen visit has ended. What it refers to is valid until the Answerer's next visit.
 type Fate struct {
 	Outcome string // as metrics name it
-	Domain  []byte // nil: the request names none
 	Link    []byte // the key of the link that it has found; nil: none
 	// Facts has the visitor's platforms, and what filters have needed.
 	Facts *abi.Visit
@@ -67,9 +66,6 @@ func (v *visit) noteFate() {
 	fate := &v.foresight.fate
 	fate.Outcome = v.outcome.String()
 	fate.Facts = &v.slot.Visit
-	if v.domain != nil {
-		fate.Domain = v.domain.name
-	}
 	if v.record != nil && v.vacancy == vacancyNone {
 		fate.Link = v.key
 	}
@@ -94,8 +90,8 @@ func (v *visit) openAt() time.Time {
 
 // foreseeChain is Slot.Run for a foreseen visit.
 func (v *visit) foreseeChain(from int) wasm.Outcome {
-	for place := from; place < v.chain.Len(); place++ {
-		verdict := v.foreseeFilter(place, v.chain.ParamsAt(place))
+	for position := from; position < v.chain.Len(); position++ {
+		verdict := v.foreseeFilter(position, v.chain.ParamsAt(position))
 		if verdict.Action != abi.Pass || verdict.Answer != nil {
 			return verdict
 		}
@@ -104,15 +100,15 @@ func (v *visit) foreseeChain(from int) wasm.Outcome {
 }
 
 // foreseeFilter is Slot.Call for a foreseen visit.
-func (v *visit) foreseeFilter(place int, params []byte) wasm.Outcome {
+func (v *visit) foreseeFilter(position int, params []byte) wasm.Outcome {
 	foreseen := v.foresight
 	if !foreseen.isAmended {
 		v.amendFacts()
 	}
 	if foreseen.Call == nil {
-		return v.slot.Call(v.chain, place, params)
+		return v.slot.Call(v.chain, position, params)
 	}
-	return foreseen.Call(v.slot, place, params)
+	return foreseen.Call(v.slot, position, params)
 }
 
 func (v *visit) amendFacts() {

@@ -10,7 +10,7 @@ import (
 	"suodi/control/cli/filters"
 	"suodi/control/cli/platforms"
 	"suodi/control/client"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/vetting"
 	"suodi/wasm/visit"
 )
 
@@ -103,7 +103,7 @@ func (a *applying) checkRules(ctx context.Context) error {
 }
 
 func checkRuleSet(ctx context.Context, c *change, catalog *visit.Catalog) error {
-	set, err := rollout.Compile(c.declared.source, catalog)
+	set, err := vetting.Compile(c.declared.source, catalog)
 	if err != nil {
 		return filters.Mistaken(c.Place, "", err)
 	}

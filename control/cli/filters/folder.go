@@ -10,8 +10,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/feature/filters/rollout"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/list"
 	"suodi/wasm/rules"
 	"suodi/wasm/visit"
@@ -65,7 +64,7 @@ func testDeclared(ctx context.Context, c *command.Line, declared *Declared, f *t
 	for _, mistake := range declared.Mistakes {
 		report.Remarks = append(report.Remarks, remarkOn(mistake))
 	}
-	if known, err = staging.WithPlatforms(known, declared.Platforms); err != nil {
+	if known, err = vetting.WithPlatforms(known, declared.Platforms); err != nil {
 		return fmt.Errorf("the declared platforms are invalid: %w", err)
 	}
 	if len(declared.RuleSets)+len(declared.Mistakes) == 0 {
@@ -106,7 +105,7 @@ func (r *folderReport) test(
 	lists map[string]list.Kind,
 ) {
 	var failures []rules.Failure
-	set, err := rollout.Compile(file.Source, known)
+	set, err := vetting.Compile(file.Source, known)
 	if err == nil {
 		failures, err = set.Test(ctx)
 	}
@@ -129,19 +128,19 @@ func (r *folderReport) test(
 	}
 }
 
-func warningsOnLists(source []byte, set *rollout.RuleSet, lists map[string]list.Kind) (warnings []client.FieldError) {
+func warningsOnLists(source []byte, set *vetting.RuleSet, lists map[string]list.Kind) (warnings []client.FieldError) {
 	for _, ask := range set.Module.Manifest.Asked() {
 		if ask.List == "" {
 			continue
 		}
 		message := fmt.Sprintf("the list %s is not declared here; unless the cluster has it, it contains nothing", ask.List)
 		if kind, isDeclared := lists[ask.List]; isDeclared {
-			message = staging.Misfit(ask, kind)
+			message = vetting.Misfit(ask, kind)
 		}
 		if message != "" {
 			warnings = append(
 				warnings,
-				client.FieldError{Location: "body:" + staging.PlaceOfList(source, ask.List), Message: message},
+				client.FieldError{Location: "body:" + vetting.PlaceOfList(source, ask.List), Message: message},
 			)
 		}
 	}

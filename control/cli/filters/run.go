@@ -1,24 +1,21 @@
 package filters
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
-	_ "time/tzdata" // time zones for machines without any
-	"unique"
 
 	"github.com/spf13/cobra"
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
-	"suodi/control/feature/filters/rollout"
-	"suodi/control/protocol/link"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/model"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/list"
 	"suodi/wasm/abi"
 	"suodi/wasm/guest"
@@ -96,7 +93,8 @@ func runFilter(c *command.Line, cmd *cobra.Command, file string, f *tryFlags) er
 		return err
 	}
 	t := &trial{file: nameFile(file), repeat: f.repeat}
-	if t.visit, err = f.visit(cmd, catalog); err != nil {
+	described, err := f.describe(cmd, catalog)
+	if err != nil {
 		return err
 	}
 	if err := loadTrial(c, t, file, catalog); err != nil {
@@ -105,9 +103,12 @@ func runFilter(c *command.Line, cmd *cobra.Command, file string, f *tryFlags) er
 	if t.params, err = abi.CanonicalParams(t.admitted.Manifest.Params, []byte(f.params)); err != nil {
 		return usage.Wrong(cmd, "--params: %s", err)
 	}
-	if err := f.findLists(cmd.Context(), c, t); err != nil {
+	lists, err := f.findLists(cmd.Context(), c, t.admitted.Manifest.Asked())
+	if err != nil {
 		return err
 	}
+	t.setup = model.Local(catalog, lists, model.Domain{Name: f.host, TimeZone: f.timeZone})
+	t.request = described.ToRequest()
 	report, err := t.run(cmd.Context())
 	if err != nil {
 		return err
@@ -115,33 +116,17 @@ func runFilter(c *command.Line, cmd *cobra.Command, file string, f *tryFlags) er
 	if report.Undeclared = t.undeclared(cmd.Context(), report); len(report.Undeclared) > 0 {
 		c.Say("the filter reads %s without declaring it, so it is always empty, here and on edges; add it to needs in %s", strings.Join(report.Undeclared, ", "), guest.ManifestFile)
 	}
-	report.Platform, report.Platforms = platformID(catalog, t.visit.Platform), catalog.IDs(t.visit.Platforms)
-	report.describeVisitor(t.visit)
+	if report.Unseen {
+		c.Say("an edge answers this request without asking the filter: it is malformed, or its path cannot have a link; only a filter with paths: all sees such paths")
+	}
 	return printTrial(c, report)
 }
 
-// findLists has a trial look things up in the cluster's lists.
-func (f *tryFlags) findLists(ctx context.Context, c *command.Line, t *trial) error {
-	sets := list.Sets{}
-	for _, ask := range t.admitted.Manifest.Asked() {
-		name := unique.Make(ask.List)
-		_, known := sets[name]
-		if ask.List == "" || known || slices.Contains(f.lists, ask.List) {
-			continue
-		}
-		sets[name] = nil // it is empty
-		if !f.cluster {
-			c.Say("the list %s is empty here; add --cluster to use the cluster's lists", ask.List)
-			continue
-		}
-		set, err := clusterList(ctx, c, ask.List)
-		if err != nil {
-			return err
-		}
-		sets[name] = set
-	}
-	t.visit.More.(*abi.Given).Find = sets.Listed
-	return nil
+// findLists returns the lists that a filter asks, from the cluster if that is wanted.
+func (f *tryFlags) findLists(ctx context.Context, c *command.Line, asks []abi.Ask) (sets list.Sets, err error) {
+	sets = list.Sets{}
+	asks = slices.DeleteFunc(slices.Clone(asks), func(ask abi.Ask) bool { return slices.Contains(f.lists, ask.List) })
+	return sets, addLists(ctx, c, sets, asks, f.cluster)
 }
 
 // loadTrial reads the filter of a trial and admits it.
@@ -152,7 +137,7 @@ func loadTrial(c *command.Line, t *trial, file string, catalog *visit.Catalog) e
 	}
 	t.module = source
 	if !IsModule(source) {
-		set, err := rollout.Compile(source, catalog)
+		set, err := vetting.Compile(source, catalog)
 		if err != nil {
 			return Mistaken(file, "", err)
 		}
@@ -163,89 +148,6 @@ func loadTrial(c *command.Line, t *trial, file string, catalog *visit.Catalog) e
 		return fmt.Errorf("%s is not a valid filter: %w", t.file, err)
 	}
 	return nil
-}
-
-func platformID(catalog *visit.Catalog, number uint8) string {
-	e, _ := catalog.ByNumber(number)
-	return e.ID
-}
-
-// visit returns the visit that the flags describe, with every fact.
-func (f *tryFlags) visit(cmd *cobra.Command, catalog *visit.Catalog) (*abi.Visit, error) {
-	location, err := time.LoadLocation(f.timeZone)
-	if err != nil {
-		return nil, usage.Wrong(cmd, "--time-zone %q is unknown; use a name such as Asia/Shanghai", f.timeZone)
-	}
-	at, err := f.CheckTime(cmd, time.Now().In(location))
-	if err != nil {
-		return nil, err
-	}
-	country, err := f.CheckCountry(cmd)
-	if err != nil {
-		return nil, err
-	}
-	ip, err := f.CheckIP(cmd)
-	if err != nil {
-		return nil, err
-	}
-	v := &abi.Visit{
-		Country: [2]byte{'Z', 'Z'}, Region: []byte(f.region), Language: visit.FirstLanguage([]byte(f.Language)),
-		Host: []byte(f.host), Slug: []byte(f.slug), Path: []byte(f.path), Query: []byte(f.Query),
-		Referrer: []byte(f.Referrer), UserAgent: []byte(f.UserAgent), RequestedWith: []byte(f.RequestedWith),
-		Campaign: []byte(f.campaign), ASN: f.asn,
-	}
-	if len(f.tags) > 0 {
-		v.Tags = []byte("\n" + strings.Join(f.tags, "\n") + "\n")
-	}
-	more := &abi.Given{Headers: map[string]string{}, Cookies: map[string]string{}, Lists: f.lists}
-	for _, header := range f.headers {
-		name, value, _ := strings.Cut(header, ":")
-		more.Headers[strings.TrimSpace(name)] = strings.TrimSpace(value)
-	}
-	for _, cookie := range f.cookies {
-		name, value, _ := strings.Cut(cookie, "=")
-		more.Cookies[name] = value
-	}
-	v.More = more
-	copy(v.Country[:], country)
-	if ip.IsValid() {
-		v.IP = ip.As16()
-	}
-	if f.path == "" {
-		v.Path = []byte((&url.URL{Path: "/" + f.slug}).EscapedPath())
-	}
-	for flag, set := range map[string]struct {
-		ids []string
-		to  *abi.Set
-	}{"allow": {f.allow, &v.Allow}, "guard": {f.guard, &v.Guard}} {
-		for _, id := range usage.Words(set.ids) {
-			e, ok := catalog.ByID(id)
-			if !ok {
-				return nil, usage.Wrong(cmd, "--%s %q is not a platform%s", flag, id, didYouMean(id, catalog))
-			}
-			set.to.Add(e.Number)
-		}
-	}
-	if err := rollout.Classify(catalog, v); err != nil {
-		return nil, err
-	}
-	clock := visit.NewClock(location)
-	clock.Fill(v, at.Unix())
-	clock.FillMinute(v, at.Unix())
-	v.Hash = visit.Hash([16]byte{}, []byte(f.host+"/"+f.slug), v.IP, v.UserAgent)
-	v.Visitor = visit.Hash([16]byte{}, nil, v.IP, v.UserAgent)
-	return v, nil
-}
-
-func didYouMean(id string, catalog *visit.Catalog) string {
-	var ids []string
-	for _, e := range catalog.Entries() {
-		ids = append(ids, e.ID)
-	}
-	if near := cmp.Or(visit.Meant(id, ids), link.Nearest(id, ids)); near != "" {
-		return "; did you mean " + near + "?"
-	}
-	return ""
 }
 
 func printTrial(c *command.Line, r *trialReport) error {
@@ -276,7 +178,7 @@ func (r *trialReport) lines() [][2]string {
 	}
 	took := ""
 	switch {
-	case r.Error != "":
+	case r.Error != "", r.Unseen:
 	case r.Calls == 1:
 		took = output.Duration(time.Duration(r.Nanoseconds)) + " (the first call)"
 	default:
@@ -299,7 +201,9 @@ func (r *trialReport) lines() [][2]string {
 }
 
 // describeVisitor adds the names and versions by which rules know the visitor.
-func (r *trialReport) describeVisitor(v *abi.Visit) {
+func (r *trialReport) describeVisitor(v *abi.Visit, catalog *visit.Catalog) {
+	platform, _ := catalog.ByNumber(v.Platform)
+	r.Platform, r.Platforms = platform.ID, catalog.IDs(v.Platforms)
 	r.Browser, r.BrowserFamily = string(v.Browser), string(v.BrowserFamily)
 	r.BrowserVersion, r.OSVersion, r.AppVersion = string(v.BrowserVersion), string(v.OSVersion), string(v.AppVersion)
 }
@@ -321,7 +225,7 @@ func (r *trialReport) describeVersions() string {
 	return strings.Join(known, ", ")
 }
 
-func describeAnswer(answer *rollout.Answer) string {
+func describeAnswer(answer *forecast.Answer) string {
 	if answer == nil {
 		return ""
 	}

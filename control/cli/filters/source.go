@@ -13,7 +13,7 @@ import (
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
 	"suodi/control/client"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/vetting"
 	"suodi/wasm/guest"
 	"suodi/wasm/rules"
 )
@@ -62,7 +62,7 @@ func MediaType(source []byte) string {
 // control plane rejects one. what is the detail for errors that have none.
 func Mistaken(file, what string, err error) error {
 	p := &client.Problem{Title: "failed", Detail: what}
-	var wrong *rollout.Mistake
+	var wrong *vetting.Mistake
 	if errors.As(err, &wrong) {
 		p.Detail = wrong.What
 	}

@@ -13,7 +13,7 @@ import (
 	"suodi/control/cli/platforms"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/vetting"
 	"suodi/wasm/rules"
 	"suodi/wasm/visit"
 )
@@ -93,7 +93,7 @@ func testRules(ctx context.Context, c *command.Line, file string, f *testFlags) 
 	if err != nil {
 		return err
 	}
-	set, err := rollout.Compile(source, catalog)
+	set, err := vetting.Compile(source, catalog)
 	if err != nil {
 		return withPlatformHint(Mistaken(file, "", err), f.cluster)
 	}
@@ -119,7 +119,7 @@ func withPlatformHint(err error, isOfCluster bool) error {
 
 // reportTests returns the results of all tests, given the failures in the order
 // of the tests.
-func reportTests(set *rollout.RuleSet, failures []rules.Failure) *testReport {
+func reportTests(set *vetting.RuleSet, failures []rules.Failure) *testReport {
 	report := &testReport{Name: set.Name, Tests: []testResult{}}
 	for _, t := range set.Tests {
 		result := testResult{Name: t.Name, Line: t.Line, Passed: true}

@@ -1,15 +1,18 @@
 package filters
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"time"
 
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/model"
 	"suodi/wasm"
 	"suodi/wasm/abi"
 	"suodi/wasm/guest"
@@ -23,7 +26,8 @@ type trial struct {
 	own      bool // compiled here from a rule set
 	admitted *meter.Module
 	params   []byte
-	visit    *abi.Visit
+	setup    *model.Setup
+	request  *model.Request
 	repeat   int
 }
 
@@ -46,7 +50,7 @@ type trialReport struct {
 	Fuel      int64        `json:"fuel"`
 	FuelLimit int64        `json:"fuel_limit"`
 	// Answer is nil if the verdict has no details.
-	Answer *rollout.Answer `json:"answer,omitempty"`
+	Answer *forecast.Answer `json:"answer,omitempty"`
 
 	Browser        string `json:"browser,omitempty"`
 	BrowserFamily  string `json:"browser_family,omitempty"`
@@ -59,45 +63,51 @@ type trialReport struct {
 	Calls       int     `json:"calls"`
 	// Undeclared are facts that the filter reads although its manifest does not have them.
 	Undeclared []string `json:"undeclared,omitempty"`
+	// Unseen says that an edge answers the request without asking the filter.
+	Unseen bool `json:"unseen,omitempty"`
 }
 
-// run runs the filter as an edge does.
+// run has a model edge run the filter.
 func (t *trial) run(ctx context.Context) (report *trialReport, err error) {
-	host, err := wasm.NewHost(wasm.Config{Slots: 1, Go: true})
+	name := cmp.Or(t.admitted.Manifest.Name, "unnamed")
+	filter := wasm.Binding{Name: name, Module: t.module, Own: t.own, Params: t.params}
+	edge, err := model.Open(ctx, t.setup.WithOnly(filter), model.Config{Detail: model.Explained})
+	if err != nil {
+		return nil, fmt.Errorf("%s cannot be run: %w", t.file, err)
+	}
+	defer func() { err = errors.Join(err, edge.Close()) }()
+	result, err := edge.Answer(ctx, t.request)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, host.Close()) }()
-	manifest := t.admitted.Manifest
-	name := manifest.Name
-	if name == "" {
-		name = "unnamed"
-	}
-	plan := wasm.Plan{Chain: []wasm.Binding{{Name: name, Module: t.module, Own: t.own, Params: t.params}}}
-	if err := host.Install(ctx, plan); err != nil {
-		return nil, fmt.Errorf("%s cannot be run: %w", t.file, err)
-	}
-	e := t.explain(host)
-	report = &trialReport{
-		File: t.file, Name: manifest.Name, Action: e.Action.String(), URL: string(e.URL), Code: e.Code, Rule: e.Rule, RuleName: e.RuleName,
-		Erred: e.Erred, Class: t.admitted.Class, Fail: abi.FailOpen, Fuel: min(e.Fuel, t.admitted.Fuel), FuelLimit: t.admitted.Fuel,
-		Nanoseconds: float64(e.Took), Calls: 1, Answer: rollout.AnswerOf(&e.Outcome),
-	}
-	if manifest.Fail != "" {
-		report.Fail = manifest.Fail
-	}
-	if reason, ok := manifest.Codes[strconv.FormatUint(uint64(e.Code), 10)]; ok && (e.Action == abi.Deny || e.Action == abi.Guide) && e.Err == nil {
-		report.Reason = &reason
-	}
-	switch {
-	case errors.Is(e.Err, abi.ErrTooLarge):
+	report = t.reportOn(&result.Verdict)
+	report.describeVisitor(result.Facts, t.setup.Platforms)
+	switch failure := result.Verdict.Err; {
+	case errors.Is(failure, abi.ErrTooLarge), result.Status == http.StatusRequestURITooLong:
 		report.Error = fmt.Sprintf("the visit does not fit into a filter's buffer of %d bytes; an edge would reject it", abi.BufferSize)
-	case e.Err != nil:
-		report.Error = e.Err.Error()
+	case failure != nil:
+		report.Error = failure.Error()
+	case result.Verdict.Filter == "":
+		report.Unseen, report.Calls = true, 0
 	case t.repeat > 1:
-		report.Nanoseconds, report.Calls = t.measure(ctx, host)
+		report.Nanoseconds, report.Calls = t.measure(ctx, edge)
 	}
 	return report, nil
+}
+
+func (t *trial) reportOn(verdict *model.Verdict) *trialReport {
+	manifest := t.admitted.Manifest
+	report := &trialReport{
+		File: t.file, Name: manifest.Name, Class: t.admitted.Class, Fail: cmp.Or(manifest.Fail, abi.FailOpen),
+		Action: verdict.Action.String(), URL: verdict.URL, Code: verdict.Code, Answer: forecast.AnswerOf(verdict),
+		Rule: verdict.Rule, RuleName: verdict.RuleName, Erred: verdict.Erred,
+		Fuel: min(verdict.Fuel, t.admitted.Fuel), FuelLimit: t.admitted.Fuel, Nanoseconds: float64(verdict.Took), Calls: 1,
+	}
+	reason, isDescribed := manifest.Codes[strconv.FormatUint(uint64(verdict.Code), 10)]
+	if isDescribed && (verdict.Action == abi.Deny || verdict.Action == abi.Guide) && verdict.Err == nil {
+		report.Reason = &reason
+	}
+	return report
 }
 
 // undeclared returns the facts that the filter reads without declaring them: with such a fact, it decides
@@ -114,7 +124,7 @@ func (t *trial) undeclared(ctx context.Context, report *trialReport) (names []st
 		if err != nil {
 			return nil
 		}
-		other := &trial{file: t.file, admitted: t.admitted, params: t.params, visit: t.visit, repeat: 1}
+		other := &trial{file: t.file, admitted: t.admitted, params: t.params, setup: t.setup, request: t.request, repeat: 1}
 		if other.module, err = guest.AddManifest(t.module, text); err != nil {
 			return nil
 		}
@@ -123,16 +133,6 @@ func (t *trial) undeclared(ctx context.Context, report *trialReport) (names []st
 		}
 	}
 	return names
-}
-
-// explain runs the filter once.
-func (t *trial) explain(host *wasm.Host) wasm.Explanation {
-	slot := host.Acquire(0)
-	defer slot.Release()
-	slot.Visit = *t.visit
-	e := slot.Explain(slot.Chain(), 0, t.params)
-	e.URL, e.Added = slices.Clone(e.URL), slices.Clone(e.Added)
-	return e
 }
 
 // tryTimeout bounds the time spent on repeated calls.
@@ -145,7 +145,7 @@ const batch = 64
 // measure returns the median time of a call in nanoseconds, over batches of
 // calls. In class restored each call is timed alone, on a restored instance, as
 // for real visits.
-func (t *trial) measure(ctx context.Context, host *wasm.Host) (median float64, calls int) {
+func (t *trial) measure(ctx context.Context, edge *model.Edge) (median float64, calls int) {
 	size := batch
 	if t.admitted.Class == abi.Restored || t.repeat < batch {
 		size = 1
@@ -153,16 +153,9 @@ func (t *trial) measure(ctx context.Context, host *wasm.Host) (median float64, c
 	var took []float64
 	for end := time.Now().Add(tryTimeout); calls < t.repeat && ctx.Err() == nil; {
 		size = min(size, t.repeat-calls)
-		slot := host.Acquire(0)
-		slot.Visit = *t.visit
-		chain, began := slot.Chain(), time.Now()
-		for range size {
-			slot.Call(chain, 0, t.params)
-		}
-		now := time.Now()
-		slot.Release()
-		took = append(took, float64(now.Sub(began))/float64(size))
-		if calls += size; now.After(end) {
+		took = append(took, float64(edge.TimeCalls(t.request, size))/float64(size))
+		calls += size
+		if time.Now().After(end) {
 			break
 		}
 	}

@@ -10,8 +10,9 @@ import (
 	"io"
 	"maps"
 	"os"
+	"slices"
+	"strings"
 	"time"
-	"unique"
 
 	"github.com/spf13/cobra"
 
@@ -19,13 +20,16 @@ import (
 	"suodi/control/cli/output"
 	"suodi/control/cli/usage"
 	"suodi/control/client"
-	"suodi/control/feature/filters/replay"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/model"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/lib/country"
 	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
+	"suodi/wasm"
 	"suodi/wasm/abi"
 	"suodi/wasm/meter"
+	"suodi/wasm/visit"
 )
 
 // replayFlags are the flags of filter try.
@@ -49,6 +53,8 @@ func tryCommand(c *command.Line) *cobra.Command {
 		Long: `Run the requests of an access log through the filter's active version and the one in FILE,
 with the code that edges run and at each line's own time. This shows how many answers change, by rule, app and link,
 what each rule costs, and which facts the log lacks. Nothing is pushed, and the log stays on this machine.
+Only a filter with paths: all sees the requests that, by their line, have found no link: those answered
+with 404, and the pages of a site.
 
 The log is an edge's own, or one of nginx or Apache in the combined format. It may be gzipped, and of any size. The
 active version, its parameters, and platforms, lists and time zones come from the cluster. With --against, no control
@@ -83,7 +89,7 @@ plane is needed: the platforms are the built-in ones and lists are empty, unless
 }
 
 func (f *replayFlags) run(ctx context.Context, c *command.Line, file string) error {
-	config, err := f.config(ctx, c, file)
+	replay, err := f.replay(ctx, c, file)
 	if err != nil {
 		return err
 	}
@@ -99,7 +105,7 @@ func (f *replayFlags) run(ctx context.Context, c *command.Line, file string) err
 		_, _ = opened.Seek(0, io.SeekStart)
 	}
 	bar := c.Progress("trying "+nameFile(f.log), int(size))
-	report, err := replay.Run(ctx, config, &output.Reader{Reader: log, Tell: bar.Show})
+	report, err := replay.Run(ctx, &output.Reader{Reader: log, Tell: bar.Show})
 	bar.End()
 	if err != nil {
 		return fmt.Errorf("%s: %w", nameFile(f.log), err)
@@ -110,33 +116,37 @@ func (f *replayFlags) run(ctx context.Context, c *command.Line, file string) err
 	return printReplay(c, report)
 }
 
-// config returns what the log is run through.
-func (f *replayFlags) config(ctx context.Context, c *command.Line, file string) (config replay.Config, err error) {
-	if config.Platforms, err = catalog(ctx, c, f.cluster); err != nil {
-		return config, fmt.Errorf("%w; to compare without a cluster, add --against FILE or --against none", err)
+// replay returns what the log is run through.
+func (f *replayFlags) replay(ctx context.Context, c *command.Line, file string) (*forecast.Replay, error) {
+	platforms, err := catalog(ctx, c, f.cluster)
+	if err != nil {
+		return nil, fmt.Errorf("%w; to compare without a cluster, add --against FILE or --against none", err)
 	}
 	source, err := readSource(c, file)
 	if err != nil {
-		return config, err
+		return nil, err
 	}
 	earlier, params, err := f.earlier(ctx, c, NameOf(source, file))
 	if err != nil {
-		return config, err
+		return nil, err
 	}
-	versions := &versionLoader{line: c, config: &config, fromCluster: f.cluster}
-	if config.InForce, err = versions.load(ctx, cmp.Or(f.against, "the active version"), earlier, params); err != nil {
-		return config, err
+	replay := &forecast.Replay{}
+	versions := &versionLoader{line: c, platforms: platforms, lists: list.Sets{}, fromCluster: f.cluster}
+	if replay.InForce, _, err = versions.load(ctx, cmp.Or(f.against, "the active version"), earlier, params); err != nil {
+		return nil, err
 	}
-	if config.New, err = versions.load(ctx, file, source, []byte(cmp.Or(f.params, string(params)))); err != nil {
-		return config, err
+	if replay.New, replay.Rules, err = versions.load(ctx, file, source, []byte(cmp.Or(f.params, string(params)))); err != nil {
+		return nil, err
 	}
-	if config.New.Rules != nil && !c.JSON {
-		warn(c, file, fieldErrors(config.New.Rules.Module.Warnings))
+	if replay.Rules != nil && !c.JSON {
+		warn(c, file, fieldErrors(replay.Rules.Module.Warnings))
 	}
-	if config.Countries, err = f.countries(); err != nil {
-		return config, err
+	if replay.Countries, err = f.countries(); err != nil {
+		return nil, err
 	}
-	return config, f.setDomains(ctx, c, &config)
+	domains, err := f.domains(ctx, c, replay)
+	replay.Setup = model.Local(platforms, versions.lists, domains...)
+	return replay, err
 }
 
 // earlier returns the rule set or module to compare with, and its parameters.
@@ -176,33 +186,33 @@ func activeVersion(ctx context.Context, c *command.Line, name string) (source, p
 	return []byte(version.Source), chain.Params[name], nil
 }
 
-// versionLoader loads versions, and adds the lists that they ask to a configuration.
+// versionLoader loads versions, and collects the lists that they ask.
 type versionLoader struct {
 	line        *command.Line
-	config      *replay.Config
+	platforms   *visit.Catalog
+	lists       list.Sets
 	fromCluster bool
 }
 
+// load returns a version as it runs, and its rules unless it is a module.
 func (l *versionLoader) load(
-	ctx context.Context,
-	file string,
-	source, params []byte,
-) (version replay.Version, err error) {
-	version.Module = source
+	ctx context.Context, file string, source, params []byte,
+) (version wasm.Binding, rules *vetting.RuleSet, err error) {
+	version = wasm.Binding{Name: cmp.Or(NameOf(source, file), "unnamed"), Module: source}
 	if !IsModule(source) {
-		if version.Rules, err = rollout.Compile(source, l.config.Platforms); err != nil {
-			return version, Mistaken(file, "", err)
+		if rules, err = vetting.Compile(source, l.platforms); err != nil {
+			return version, nil, Mistaken(file, "", err)
 		}
-		version.Module = version.Rules.Module.Wasm
+		version.Module = rules.Module.Wasm
 	}
 	admitted, err := meter.Admit(version.Module, meter.Options{})
 	if err != nil {
-		return version, fmt.Errorf("%s is not a valid filter: %w", nameFile(file), err)
+		return version, nil, fmt.Errorf("%s is not a valid filter: %w", nameFile(file), err)
 	}
 	if version.Params, err = declaredParams(admitted.Manifest.Params, params); err != nil {
-		return version, fmt.Errorf("%s: %w; give its parameters with --params", nameFile(file), err)
+		return version, nil, fmt.Errorf("%s: %w; give its parameters with --params", nameFile(file), err)
 	}
-	return version, l.loadLists(ctx, admitted.Manifest.Asked())
+	return version, rules, addLists(ctx, l.line, l.lists, admitted.Manifest.Asked(), l.fromCluster)
 }
 
 // declaredParams returns the parameters that a version gets. Those that only the other version declares are left out.
@@ -226,25 +236,6 @@ func declaredParams(declared map[string]abi.Param, given []byte) ([]byte, error)
 	return abi.CanonicalParams(declared, kept.Bytes())
 }
 
-func (l *versionLoader) loadLists(ctx context.Context, asks []abi.Ask) (err error) {
-	if l.config.Lists == nil {
-		l.config.Lists = list.Sets{}
-	}
-	for _, ask := range asks {
-		name := unique.Make(ask.List)
-		if _, isLoaded := l.config.Lists[name]; isLoaded || ask.List == "" {
-			continue
-		}
-		l.config.Lists[name] = nil // It is empty.
-		if !l.fromCluster {
-			l.line.Say("the list %s is empty here; add --cluster to use the cluster's lists", ask.List)
-		} else if l.config.Lists[name], err = clusterList(ctx, l.line, ask.List); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (f *replayFlags) countries() (*country.Database, error) {
 	database, err := country.Open(country.Config{Path: f.countryDB})
 	if err == nil && f.countryDB != "" && database.Status().Err != nil {
@@ -253,31 +244,37 @@ func (f *replayFlags) countries() (*country.Database, error) {
 	return database, err
 }
 
-// setDomains sets the usual host and the time zones.
-func (f *replayFlags) setDomains(ctx context.Context, c *command.Line, config *replay.Config) error {
-	zone, err := time.LoadLocation(f.timeZone)
-	if err != nil {
-		return usage.New(fmt.Sprintf("--time-zone %q is unknown; use a name such as Asia/Shanghai", f.timeZone))
+// domains returns those of the cluster, the default one first, or else one that stands for all. It tells the replay
+// about their hosts.
+func (f *replayFlags) domains(ctx context.Context, c *command.Line, replay *forecast.Replay) ([]model.Domain, error) {
+	if _, err := time.LoadLocation(f.timeZone); err != nil {
+		return nil, usage.New(fmt.Sprintf("--time-zone %q is unknown; use a name such as Asia/Shanghai", f.timeZone))
 	}
-	config.Host = f.host
-	config.Zone = func(string) *time.Location { return zone }
 	if !f.cluster {
-		return nil
+		replay.Host, replay.KeepsHosts = f.host, true
+		return []model.Domain{{Name: model.AnyHost, TimeZone: f.timeZone}}, nil
 	}
 	session, err := c.Connect()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	domains, err := session.Domains(ctx)
+	known, err := session.Domains(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	config.Host = cmp.Or(f.host, string(domains.Default))
-	if zoneOf := domains.TimeZones(); f.timeZone == "" {
-		config.Zone = func(host string) *time.Location {
-			own, _ := zoneOf(link.Domain(host)) // A zone that this machine does not know is taken as UTC.
-			return cmp.Or(own, zone)
+	replay.Host, replay.Sites = strings.ToLower(cmp.Or(f.host, string(known.Default))), map[string]bool{}
+	var domains []model.Domain
+	for _, d := range known.All {
+		replay.Sites[d.Name] = d.Origin != ""
+		domain := model.Domain{Name: d.Name, TimeZone: cmp.Or(f.timeZone, d.TimeZone), IsShort: d.Origin == ""}
+		if d.Name == string(known.Default) {
+			domains = slices.Insert(domains, 0, domain)
+		} else {
+			domains = append(domains, domain)
 		}
 	}
-	return nil
+	if known.Named(link.Domain(replay.Host)) == nil { // Rules are tried before their domain is added, too.
+		domains = append(domains, model.Domain{Name: cmp.Or(replay.Host, model.AnyHost), TimeZone: f.timeZone})
+	}
+	return domains, nil
 }

@@ -7,11 +7,11 @@ import (
 
 	"suodi/control/cli/command"
 	"suodi/control/cli/output"
-	"suodi/control/feature/filters/replay"
+	"suodi/control/feature/filters/forecast"
 )
 
 // printReplay prints the answer in a sentence, and then its parts.
-func printReplay(c *command.Line, report *replay.Report) error {
+func printReplay(c *command.Line, report *forecast.Report) error {
 	requests := output.Count(report.Lines, "request")
 	answer := "none of " + requests
 	if report.Changed > 0 {
@@ -53,7 +53,7 @@ func printTable(c *command.Line, rows [][]string, head ...string) error {
 	return c.Table(head...).Write(rows)
 }
 
-func listCounts(counts []replay.ChangeCount) string {
+func listCounts(counts []forecast.ChangeCount) string {
 	items := make([]string, len(counts))
 	for i, count := range counts {
 		items[i] = output.Shorten(output.Printable(count.Name), output.URLWidth) + " " + output.Grouped(count.Lines)
@@ -68,21 +68,21 @@ func describeLacking(facts []string) string {
 	return strings.Join(facts, ", ") + "; decisions by them may be wrong"
 }
 
-func describeSkipped(report *replay.Report) string {
+func describeSkipped(report *forecast.Report) string {
 	if report.Skipped == 0 {
 		return ""
 	}
 	return fmt.Sprintf("%s in no known format, the first at line %d", output.Count(report.Skipped, "line"), report.FirstSkipped)
 }
 
-func describeSampling(report *replay.Report) string {
+func describeSampling(report *forecast.Report) string {
 	if report.Visits == report.Lines {
 		return ""
 	}
 	return fmt.Sprintf("the lines stand for %s, so limits are reached later here than on edges", output.Count(report.Visits, "visit"))
 }
 
-func ruleRows(report *replay.Report) (rows [][]string) {
+func ruleRows(report *forecast.Report) (rows [][]string) {
 	for _, rule := range report.Rules {
 		if rule.Decided == 0 && len(report.Rules) > maxIdleShown {
 			continue
@@ -104,7 +104,7 @@ func ruleRows(report *replay.Report) (rows [][]string) {
 	return rows
 }
 
-func exampleRows(report *replay.Report) (rows [][]string) {
+func exampleRows(report *forecast.Report) (rows [][]string) {
 	short := func(text string) string { return output.Shorten(output.Printable(text), output.URLWidth) }
 	for _, e := range report.Examples {
 		rows = append(

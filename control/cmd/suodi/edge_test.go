@@ -196,17 +196,17 @@ func (e *madeUpEdge) Explain(_ context.Context, asked *feedpb.ExplainVisit) (*fe
 	return explanation, nil
 }
 
-// Sample returns four visits from WeChat.
+// Sample returns visits from WeChat: four to s.example/tea, unless a link is popular.
 func (e *madeUpEdge) Sample(context.Context, *feedpb.SampleVisits) (visits []feed.SampledVisit, err error) {
 	wechat, _ := visit.Shipped().ByID("wechat")
-	count, key := 4, []byte(nil)
+	count, key := 4, link.Key{Domain: "s.example", Slug: "tea"}
 	if e.popular.Slug != "" {
-		count, key = 100, e.popular.Bytes()
+		count, key = 100, e.popular
 	}
 	for range count {
 		v := abi.Visit{
-			Facts: abi.FactPlatforms | abi.FactUserAgent | abi.FactCountry, Platform: wechat.Number, Country: [2]byte{'C', 'N'},
-			UserAgent: []byte("MicroMessenger/8.0"),
+			Facts: abi.AllFacts, Platform: wechat.Number, Country: [2]byte{'C', 'N'},
+			UserAgent: []byte("MicroMessenger/8.0"), Host: []byte(key.Domain), Path: []byte("/" + key.Slug),
 		}
 		v.Platforms.Add(wechat.Number)
 		record := make([]byte, abi.BufferSize)
@@ -214,7 +214,7 @@ func (e *madeUpEdge) Sample(context.Context, *feedpb.SampleVisits) (visits []fee
 		if err != nil {
 			return nil, err
 		}
-		visits = append(visits, feed.SampledVisit{Visit: record[:n], Link: key})
+		visits = append(visits, feed.SampledVisit{Visit: record[:n], Link: key.Bytes()})
 	}
 	return visits, nil
 }

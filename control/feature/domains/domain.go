@@ -11,7 +11,7 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters"
-	"suodi/control/feature/filters/risk"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
@@ -201,14 +201,15 @@ func (s *Service) assess(
 	wanted := op.GetPutDomain().GetDomain()
 	name := link.Domain(wanted.GetName())
 	old := view.Domains[name].Domain
-	change := risk.Change{Kind: "domain", Name: string(name), Domain: name}
+	change := guard.Change{Kind: "domain", Name: string(name), Domain: name}
 	// Rules about the time of day follow the domain's zone.
 	changesZone := old != nil && wanted.GetTimeZone() != old.GetTimeZone()
 	if changesZone || !slices.EqualFunc(wanted.GetFilters(), old.GetFilters(), isSameBinding) {
-		change.Make = risk.By(op)
+		change.Make = guard.By(op)
 	}
-	known, err := s.guard.Assessor.AssessRerouting(ctx, risk.Rerouting{
+	known, err := s.guard.Assessor.AssessRerouting(ctx, guard.Rerouting{
 		Domain:         name,
+		Operation:      op,
 		IsNew:          old == nil,
 		BecomesDefault: wanted.GetDefault() && view.Default != name,
 		StopsFolding:   old.GetFoldCase() && !wanted.GetFoldCase(),

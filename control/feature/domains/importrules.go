@@ -9,7 +9,7 @@ import (
 
 	"suodi/control/access/auth"
 	"suodi/control/feature/filters"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/feature/transfer/bulk"
 	"suodi/control/feature/transfer/exchange"
 	"suodi/control/protocol/link"
@@ -54,7 +54,7 @@ func (r *ruleImport) Admit(set exchange.RuleSet) (mistakes []exchange.Mistake, e
 		return nil, err
 	}
 	err = r.filters.AdmitImported(r.ctx, set.Name, set.Source)
-	refusal, isRefused := errors.AsType[*staging.Refusal](err)
+	refusal, isRefused := errors.AsType[*vetting.Refusal](err)
 	if !isRefused || len(refusal.Remarks) == 0 {
 		return nil, err
 	}

@@ -8,49 +8,49 @@ import (
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/feature/filters/namedlist"
-	"suodi/control/feature/filters/risk"
-	"suodi/control/feature/filters/rollout"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
 )
 
 // rehearsedPush returns a push with its module, however large: a rehearsal needs no chunks.
-func rehearsedPush(stage *statepb.StageFilter, candidate *staging.Candidate) *statepb.Operation {
+func rehearsedPush(stage *statepb.StageFilter, candidate *vetting.Candidate) *statepb.Operation {
 	whole := proto.CloneOf(stage)
 	whole.Module = candidate.Module
 	return &statepb.Operation{Operation: &statepb.Operation_StageFilter{StageFilter: whole}}
 }
 
 // awaitForecast returns a forecast with its note in the reader's language, or nil if none is made.
-func awaitForecast(ctx context.Context, pending *staging.PendingForecast) *rollout.Forecast {
-	forecast := pending.Wait()
-	if forecast == nil || forecast.Note == "" {
-		return forecast
+func awaitForecast(ctx context.Context, pending *forecast.Pending) *forecast.Forecast {
+	made := pending.Wait()
+	if made == nil || made.Note == "" {
+		return made
 	}
-	translated := *forecast
-	translated.Note = endpoint.ToReader(ctx, forecast.Note)
+	translated := *made
+	translated.Note = endpoint.ToReader(ctx, made.Note)
 	return &translated
 }
 
 // assessVersion assesses the operation that puts a version in force.
 func (s *Service) assessVersion(
-	ctx context.Context, check *GuardCheck, candidate *staging.Candidate, operation *statepb.Operation,
+	ctx context.Context, check *GuardCheck, candidate *vetting.Candidate, operation *statepb.Operation,
 ) error {
-	var known []risk.Finding
-	halted, err := s.stage.HaltReason(ctx, candidate)
+	var known []guard.Finding
+	halted, err := s.Guard.Assessor.HaltReason(ctx, candidate)
 	if err != nil {
 		return err
 	}
 	if halted != "" {
-		known = append(known, risk.Finding(fmt.Sprintf("this version of %s was halted as a canary; %s", candidate.Name, halted)))
+		known = append(known, guard.Finding(fmt.Sprintf("this version of %s was halted as a canary; %s", candidate.Name, halted)))
 	}
 	if candidate.MayRunOutOfFuel() {
-		known = append(known, risk.Finding(fmt.Sprintf("this version of %s can run out of fuel on long requests", candidate.Name)))
+		known = append(known, guard.Finding(fmt.Sprintf("this version of %s can run out of fuel on long requests", candidate.Name)))
 	}
-	return check.Assess(ctx, risk.Change{Kind: "filter", Name: candidate.Name, Make: risk.By(operation)}, known...)
+	return check.Assess(ctx, guard.Change{Kind: "filter", Name: candidate.Name, Make: guard.By(operation)}, known...)
 }
 
 // assessRollback assesses a rollback, unless it only ends a canary: nothing must delay that.
@@ -67,7 +67,7 @@ func (s *Service) assessRollback(
 	if err != nil || endsCanary {
 		return err
 	}
-	return check.Assess(ctx, risk.Change{Kind: "filter", Name: name, IsUrgent: true, Make: risk.By(operation)})
+	return check.Assess(ctx, guard.Change{Kind: "filter", Name: name, IsUrgent: true, Make: guard.By(operation)})
 }
 
 // assessList assesses the change of a list, if a filter uses it.
@@ -78,5 +78,5 @@ func (s *Service) assessList(
 	if err != nil || len(users[name]) == 0 {
 		return err
 	}
-	return check.Assess(ctx, risk.Change{Kind: "list", Name: name, Make: change})
+	return check.Assess(ctx, guard.Change{Kind: "list", Name: name, Make: change})
 }

@@ -8,7 +8,7 @@ import (
 
 	"suodi/control/api/chinese"
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/risk"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 )
@@ -35,15 +35,15 @@ type Warned struct {
 // request or the cluster is strict, and otherwise make it with a warning and an event.
 type Guard struct {
 	Core     *endpoint.Core
-	Assessor *risk.Assessor
+	Assessor *guard.Assessor
 }
 
 // GuardCheck is the guard's part in one request.
 type GuardCheck struct {
 	guard    *Guard
 	input    GuardInput
-	change   risk.Change
-	findings []risk.Finding
+	change   guard.Change
+	findings []guard.Finding
 }
 
 // For begins the check of a request.
@@ -51,7 +51,7 @@ func (g *Guard) For(input GuardInput) *GuardCheck { return &GuardCheck{guard: g,
 
 // Assess returns a problem if a change must be confirmed first. Known are findings that the caller has made itself;
 // a change that cannot be rehearsed has no others.
-func (c *GuardCheck) Assess(ctx context.Context, change risk.Change, known ...risk.Finding) error {
+func (c *GuardCheck) Assess(ctx context.Context, change guard.Change, known ...guard.Finding) error {
 	c.change, c.findings = change, nil
 	if c.input.Confirm == change.Name {
 		return nil
@@ -87,7 +87,7 @@ func (c *GuardCheck) unconfirmed() error {
 	return problem
 }
 
-func (c *GuardCheck) text() string { return risk.Join(c.findings) }
+func (c *GuardCheck) text() string { return guard.Join(c.findings) }
 
 func (c *GuardCheck) details() (all []*huma.ErrorDetail) {
 	for _, finding := range c.findings {

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/risk"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
@@ -93,7 +93,7 @@ func (s *Service) putChain(ctx context.Context, in *putChainInput) (*chainOutput
 		}
 		put.Expected = cmp.Or(expected, put.Expected)
 		operation := &statepb.Operation{Operation: &statepb.Operation_PutChain{PutChain: put}}
-		change := risk.Change{Kind: "chain", Name: "chain", Make: risk.By(operation)}
+		change := guard.Change{Kind: "chain", Name: "chain", Make: guard.By(operation)}
 		return []*statepb.Operation{operation}, check.Assess(ctx, change)
 	})
 	if err != nil {

@@ -8,14 +8,12 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/rollout"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/model"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/feature/links"
-	"suodi/control/protocol/link"
-	"suodi/raftstore"
 	"suodi/wasm/abi"
 	"suodi/wasm/rules"
-	"suodi/wasm/visit"
 )
 
 // CheckFields are a rule set that is not pushed yet, and the visits to try it on.
@@ -53,8 +51,8 @@ type checkFilterOutput struct {
 		OK        bool                `json:"ok" doc:"Whether it can be pushed."`
 		Errors    []*huma.ErrorDetail `json:"errors" doc:"Errors, each with its location as body:LINE:COLUMN."`
 		Warnings  []*huma.ErrorDetail `json:"warnings" doc:"Conditions that are never true, with their locations."`
-		Verdict   *rollout.Trial      `json:"verdict,omitempty" doc:"The rule set's verdict on the visit."`
-		Forecast  *rollout.Forecast   `json:"forecast,omitempty" doc:"How it would have changed the outcome of recent visits."`
+		Verdict   *forecast.Trial     `json:"verdict,omitempty" doc:"The rule set's verdict on the visit."`
+		Forecast  *forecast.Forecast  `json:"forecast,omitempty" doc:"How it would have changed the outcome of recent visits."`
 		Formatted string              `json:"formatted,omitempty" doc:"The rule set, formatted; absent when it cannot be read."`
 	}
 }
@@ -83,11 +81,11 @@ func (s *Service) checkFilter(ctx context.Context, in *checkFilterInput) (*check
 			out.Body.Formatted = string(formatted)
 		}
 	}
-	candidate, err := s.stage.AdmitRules(ctx, in.Name, source)
-	if refusal, ok := errors.AsType[*staging.Refusal](err); ok && refusal.Kind == staging.Invalid {
+	candidate, err := s.admitter.AdmitRules(ctx, in.Name, source)
+	if refusal, ok := errors.AsType[*vetting.Refusal](err); ok && refusal.Kind == vetting.Invalid {
 		mistakes := refusal.Remarks
 		if len(mistakes) == 0 {
-			mistakes = []staging.Remark{{Place: "1:1", Message: refusal.Reason}}
+			mistakes = []vetting.Remark{{Place: "1:1", Message: refusal.Reason}}
 		}
 		out.Body.Errors = endpoint.MistakesToReader(ctx, showRemarks(mistakes))
 		return out, nil
@@ -98,9 +96,9 @@ func (s *Service) checkFilter(ctx context.Context, in *checkFilterInput) (*check
 	out.Body.OK = true
 	out.Body.Warnings = endpoint.MistakesToReader(ctx, showRemarks(candidate.Warnings))
 	if in.Body.Recent {
-		forecast := s.stage.StartForecast(ctx, candidate)
-		defer forecast.Stop()
-		out.Body.Forecast = awaitForecast(ctx, forecast)
+		pending := s.forecaster.Start(ctx, candidate)
+		defer pending.Stop()
+		out.Body.Forecast = awaitForecast(ctx, pending)
 		out.Body.Forecast.Unavailable = endpoint.ToReader(ctx, out.Body.Forecast.Unavailable)
 	}
 	if in.Body.Visit != nil {
@@ -109,71 +107,30 @@ func (s *Service) checkFilter(ctx context.Context, in *checkFilterInput) (*check
 	return out, err
 }
 
-// tryVisit runs an admitted rule set on a visit, with the parameters that the chain gives it.
+// tryVisit runs an admitted rule set on a visit.
 func (s *Service) tryVisit(
-	ctx context.Context, candidate *staging.Candidate, tried *TriedVisit,
-) (*rollout.Trial, error) {
-	active, err := s.stage.Active(ctx, candidate.Name)
-	if err != nil {
-		return nil, err
-	}
-	params, err := active.ParamsFor(candidate)
-	if err != nil {
-		return nil, err
-	}
-	v, err := s.describedVisit(tried)
-	if err != nil {
-		return nil, err
-	}
-	lists, err := s.stage.Lists(ctx, candidate.Asks())
-	if err != nil {
-		return nil, err
-	}
-	v.More = &abi.Given{Headers: tried.Headers, Cookies: tried.Cookies, Find: lists.Listed}
-	err = s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
-		view, err := s.Catalog.Read(r)
-		if err != nil {
-			return err
-		}
-		return staging.AddLinkFacts(r, view, &v, s.Now())
-	})
-	if err != nil {
-		return nil, err
-	}
-	if tried.Hour != nil {
-		v.Hour = *tried.Hour
-	}
-	trial, err := candidate.Rules.Try(ctx, v, params)
-	return &trial, err
-}
-
-// describedVisit returns what filters see of a visitor and their request.
-func (s *Service) describedVisit(tried *TriedVisit) (abi.Visit, error) {
-	v := abi.Visit{
-		UserAgent:     []byte(tried.UserAgent),
-		RequestedWith: []byte(tried.RequestedWith),
-		Language:      visit.FirstLanguage([]byte(tried.Language)),
-		Host:          []byte(tried.Host),
-		Slug:          []byte(tried.Slug),
-		Path:          []byte("/" + link.Slug(tried.Slug).Escaped()),
-		Query:         []byte(tried.Query),
-		Referrer:      []byte(tried.Referrer),
+	ctx context.Context, candidate *vetting.Candidate, tried *TriedVisit,
+) (_ *forecast.Trial, err error) {
+	described := &forecast.Description{
+		Request: model.Request{Host: []byte(tried.Host), Time: s.Now()}, Slug: tried.Slug, Query: tried.Query,
+		UserAgent: tried.UserAgent, RequestedWith: tried.RequestedWith, Language: tried.Language, Referrer: tried.Referrer,
+		OtherHeaders: tried.Headers, Cookies: tried.Cookies,
 	}
 	if tried.IP != "" {
-		address, err := netip.ParseAddr(tried.IP)
-		if err != nil {
-			return v, endpoint.InvalidField("visit.ip", tried.IP, "is not an IP address")
+		if described.Address, err = netip.ParseAddr(tried.IP); err != nil {
+			return nil, endpoint.InvalidField("visit.ip", tried.IP, "is not an IP address")
 		}
-		v.IP = address.As16()
 	}
-	place := s.Country.Lookup(v.IP)
-	v.Country, v.Region, v.ASN = place.Country, place.Region, place.ASN
+	found := s.Country.Lookup(described.Address.As16())
+	described.Geo = &model.Geo{Country: found.Country, Region: found.Region, ASN: found.ASN}
 	if tried.Country != "" {
 		if !links.CountryCode.MatchString(tried.Country) {
-			return v, endpoint.InvalidField("visit.country", tried.Country, "must be two capital letters, such as CN")
+			return nil, endpoint.InvalidField("visit.country", tried.Country, "must be two capital letters, such as CN")
 		}
-		copy(v.Country[:], tried.Country)
-		v.Region = nil
+		described.Geo = &model.Geo{Country: [2]byte([]byte(tried.Country)), ASN: found.ASN}
 	}
-	return v, nil
+	if tried.Hour != nil {
+		described.Amend = func(facts *abi.Visit) { facts.Hour = *tried.Hour }
+	}
+	return s.forecaster.Try(ctx, candidate, described)
 }

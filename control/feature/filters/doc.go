@@ -1,5 +1,10 @@
 // Package filters is the API of what decides visits: filters with their versions and their chain, platforms, lists and
-// block lists. Below it, staging has the rules that a version meets before it is put in force, rollout runs modules and
-// guards canaries, risk forecasts any change, replay tries a version on a log, namedlist
-// reads lists, and blocklist changes them.
+// block lists. Its rules are in the packages below it, here in the order in which a version meets them:
+//
+//   - vetting: whether it may be stored, and where it runs;
+//   - forecast: what it would decide about recent visits, a log or one visit;
+//   - guard: whether it, or any other change, would harm many visitors;
+//   - canary: whether it does harm once it runs on some visits.
+//
+// Package model is the edge that forecast and guard ask. Package namedlist reads lists, and blocklist changes them.
 package filters

@@ -13,7 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/rollout"
+	"suodi/control/feature/filters/forecast"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -39,7 +39,7 @@ type filterBody struct {
 	Params   map[string]abi.Param `json:"params" doc:"Parameters that the filter accepts: those of the active version, or of the newest if none is active."`
 	Revision link.Revision        `json:"revision" doc:"Revision of the last change, in the form epoch.index."`
 	Edges    []filterOnEdge       `json:"edges" doc:"Status of each version on each connected edge."`
-	Forecast *rollout.Forecast    `json:"forecast,omitempty" doc:"After a push: how the version would have changed the outcome of recent visits."`
+	Forecast *forecast.Forecast   `json:"forecast,omitempty" doc:"After a push: how the version would have changed the outcome of recent visits."`
 	Warnings []*huma.ErrorDetail  `json:"warnings,omitempty" doc:"After a push: likely slips, with their locations. After a push or promotion that was not confirmed, at the location visits: how it would refuse or divert many people."`
 }
 

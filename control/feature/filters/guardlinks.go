@@ -6,7 +6,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/risk"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/catalog"
@@ -57,7 +57,7 @@ func (s *Service) announceLinkChanges(ctx context.Context, in *announceLinksInpu
 	if err != nil {
 		return nil, err
 	}
-	change := risk.Change{Kind: manyLinks, Name: manyLinks, Links: map[link.Key]risk.LinkChange{}}
+	change := guard.Change{Kind: manyLinks, Name: manyLinks, Links: map[link.Key]guard.LinkChange{}}
 	for _, announced := range in.Body.Links {
 		key := link.Key{Domain: link.Domain(announced.Domain), Slug: link.Slug(announced.Slug)}
 		change.Links[key] = func(l *link.Link) *link.Link { return announced.applyTo(ctx, checker, l) }

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/state"
 	"suodi/raftstore"
 )
@@ -24,7 +24,7 @@ func (s *Service) SourceInForce(ctx context.Context, name string) (source []byte
 		if err != nil {
 			return nil, err
 		}
-		return staging.SourceOf(r, version)
+		return vetting.SourceOf(r, version)
 	})
 	return source, exists, err
 }
@@ -38,11 +38,11 @@ func (s *Service) AdmitImported(ctx context.Context, name string, source []byte)
 	if version < state.AnswersVersion {
 		return errors.New("the cluster has not finished its upgrade; run `suodi cluster finalize` first")
 	}
-	candidate, err := s.stage.AdmitRules(ctx, name, source)
+	candidate, err := s.admitter.AdmitRules(ctx, name, source)
 	if err != nil {
 		return err
 	}
-	return s.stage.CheckEdgesRun(candidate)
+	return s.admitter.CheckEdgesRun(candidate)
 }
 
 // PushImported puts a rule set in force, in the chain unless it is to be bound. It returns the guard's warnings.

@@ -12,8 +12,8 @@ import (
 	"suodi/control/access/auth"
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/filters/blocklist"
+	"suodi/control/feature/filters/guard"
 	"suodi/control/feature/filters/namedlist"
-	"suodi/control/feature/filters/risk"
 	"suodi/control/feature/transfer"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
@@ -143,7 +143,7 @@ func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Outp
 		return nil, err
 	}
 	if kind == list.Parts {
-		if err := s.stage.CheckEdgesKnow("parts"); err != nil {
+		if err := s.admitter.CheckEdgesKnow("parts"); err != nil {
 			return nil, err
 		}
 	}
@@ -162,7 +162,7 @@ func (s *Service) putList(ctx context.Context, in *putListInput) (*endpoint.Outp
 		edit := &statepb.EditBlocklist{List: settings, Expected: expected}
 		outcome, _, err = s.Change(ctx, request, editOperation(edit))
 		revision = feed.ToRevision(outcome.GetRevision())
-	} else if err = s.assessList(ctx, check, in.Name, risk.Replacing(put, entries)); err == nil {
+	} else if err = s.assessList(ctx, check, in.Name, guard.Replacing(put, entries)); err == nil {
 		revision, err = s.replaceBlocklist(ctx, request, put, entries)
 	}
 	if err != nil {
@@ -238,7 +238,7 @@ func (s *Service) editList(ctx context.Context, in *patchListInput) (*endpoint.O
 		}
 		edit.Expected = cmp.Or(expected, edit.GetExpected())
 		operation := editOperation(edit)
-		return []*statepb.Operation{operation}, s.assessList(ctx, check, in.Name, risk.By(operation))
+		return []*statepb.Operation{operation}, s.assessList(ctx, check, in.Name, guard.By(operation))
 	})
 	if err != nil {
 		return nil, err
@@ -321,7 +321,7 @@ func (s *Service) undoList(ctx context.Context, in *undoListInput) (*endpoint.Ou
 		return nil, err
 	}
 	check := s.Guard.For(in.GuardInput)
-	if err := s.assessList(ctx, check, in.Name, risk.Sending(operations)); err != nil {
+	if err := s.assessList(ctx, check, in.Name, guard.Sending(operations)); err != nil {
 		return nil, err
 	}
 	sender := blocklist.Replacement{Actor: endpoint.Actor(ctx), Owner: request.Owner, Idempotency: idempotency}

@@ -10,8 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/risk"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/guard"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
@@ -221,13 +221,13 @@ func (s *Service) proposePlatform(
 		if err != nil {
 			return nil, err
 		}
-		if err := staging.CheckPlatform(platforms, entry); err != nil {
+		if err := vetting.CheckPlatform(platforms, entry); err != nil {
 			return nil, err
 		}
 		checkedAt := feed.FromRevision(state.NewestPlatform(platforms))
 		put := &statepb.PutPlatform{Platform: feed.FromEntry(entry), Expected: expected, Catalog: checkedAt}
 		operation := &statepb.Operation{Operation: &statepb.Operation_PutPlatform{PutPlatform: put}}
-		change := risk.Change{Kind: "platform", Name: entry.ID, Make: risk.By(operation)}
+		change := guard.Change{Kind: "platform", Name: entry.ID, Make: guard.By(operation)}
 		return []*statepb.Operation{operation}, check.Assess(ctx, change)
 	}
 	for try := 0; ; try++ {

@@ -7,22 +7,23 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/guard"
+	"suodi/control/feature/filters/vetting"
 )
 
-// refusalStatuses are the statuses for what staging refuses.
-var refusalStatuses = map[staging.Kind]int{
-	staging.Invalid:  http.StatusUnprocessableEntity,
-	staging.Conflict: http.StatusConflict,
-	staging.TooLarge: http.StatusRequestEntityTooLarge,
+// refusalStatuses are the statuses for what is not admitted.
+var refusalStatuses = map[vetting.Kind]int{
+	vetting.Invalid:  http.StatusUnprocessableEntity,
+	vetting.Conflict: http.StatusConflict,
+	vetting.TooLarge: http.StatusRequestEntityTooLarge,
 }
 
 // problemOf returns the problem for an error of this feature, or nil.
 func problemOf(err error) *huma.ErrorModel {
-	if refusal, ok := errors.AsType[*staging.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*vetting.Refusal](err); ok {
 		return endpoint.Problem(refusalStatuses[refusal.Kind], refusal.Reason, showRemarks(refusal.Remarks)...)
 	}
-	risk, ok := errors.AsType[*staging.RiskyChangeError](err)
+	risk, ok := errors.AsType[*guard.RiskyVersionError](err)
 	if !ok {
 		return nil
 	}
@@ -36,14 +37,14 @@ func problemOf(err error) *huma.ErrorModel {
 }
 
 // showRemarks returns mistakes or warnings with their places in a request's body.
-func showRemarks(remarks []staging.Remark) []*huma.ErrorDetail {
+func showRemarks(remarks []vetting.Remark) []*huma.ErrorDetail {
 	var details []*huma.ErrorDetail
 	for _, remark := range remarks {
 		detail := &huma.ErrorDetail{Location: "body", Message: remark.Message, Value: remark.Found}
 		if remark.Place != "" {
 			detail.Location += ":" + remark.Place
 		}
-		if place, ok := remark.Found.(staging.ModulePlace); ok {
+		if place, ok := remark.Found.(vetting.ModulePlace); ok {
 			detail.Value = endpoint.Finding{Found: place}
 		}
 		details = append(details, detail)

@@ -11,8 +11,9 @@ import (
 	"strings"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/rollout"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/canary"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
@@ -45,9 +46,9 @@ func (c *CanaryFields) trial() (*statepb.Trial, error) {
 	}
 	trial := &statepb.Trial{
 		Share:       uint32(math.Round(c.Percent * state.FullShare / 100)),
-		MaxFailures: rollout.DefaultMaxFailures,
-		MaxChange:   rollout.DefaultMaxChange,
-		MinVisits:   rollout.DefaultMinVisits,
+		MaxFailures: canary.DefaultMaxFailures,
+		MaxChange:   canary.DefaultMaxChange,
+		MinVisits:   canary.DefaultMinVisits,
 	}
 	for i, given := range c.Edges {
 		edge := strings.TrimSpace(given)
@@ -115,8 +116,8 @@ func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterO
 	if err != nil {
 		return nil, err
 	}
-	candidate, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*staging.Candidate, error) {
-		return staging.ToPromote(r, in.Name, uint32(fields.Version))
+	candidate, err := endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*vetting.Candidate, error) {
+		return vetting.ToPromote(r, in.Name, uint32(fields.Version))
 	})
 	if err != nil {
 		return nil, err
@@ -161,23 +162,23 @@ func (f *promoteFields) placing() *statepb.Placing {
 // checkStored refuses to promote a stored version that edges cannot run, or for all visits if that is probably a
 // mistake and not confirmed.
 func (s *Service) checkStored(
-	ctx context.Context, candidate *staging.Candidate, canary *statepb.Trial, confirm string,
+	ctx context.Context, candidate *vetting.Candidate, canary *statepb.Trial, confirm string,
 ) error {
 	if candidate == nil {
 		return nil
 	}
-	if err := s.stage.CheckEdgesRun(candidate); err != nil || confirm == candidate.Name {
+	if err := s.admitter.CheckEdgesRun(candidate); err != nil || confirm == candidate.Name {
 		return err
 	}
-	if err := s.stage.Recompile(ctx, candidate); err != nil || !s.stage.IsForAll(canary) {
+	if err := s.admitter.Recompile(ctx, candidate); err != nil || !s.admitter.IsForAll(canary) {
 		return err
 	}
-	var forecast *staging.PendingForecast
-	if s.stage.CanForecast() {
-		forecast = s.stage.StartForecast(ctx, candidate)
-		defer forecast.Stop()
+	var pending *forecast.Pending
+	if s.forecaster.CanForecast() {
+		pending = s.forecaster.Start(ctx, candidate)
+		defer pending.Stop()
 	}
-	return s.stage.CheckImpact(ctx, candidate, awaitForecast(ctx, forecast))
+	return s.Guard.Assessor.CheckVersion(ctx, candidate, awaitForecast(ctx, pending))
 }
 
 func (s *Service) rollbackFilter(ctx context.Context, in *rollbackInput) (*filterOutput, error) {

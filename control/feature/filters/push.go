@@ -10,7 +10,8 @@ import (
 	"strconv"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/state"
@@ -89,18 +90,18 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	if err := s.checkPushed(in, candidate); err != nil {
 		return nil, err
 	}
-	var forecast *staging.PendingForecast
+	var pending *forecast.Pending
 	isOfUse := in.Forecast != neverForecast || in.needsImpactCheck()
-	if in.Forecast == alwaysForecast || isOfUse && s.stage.CanForecast() {
-		forecast = s.stage.StartForecast(ctx, candidate)
-		defer forecast.Stop()
+	if in.Forecast == alwaysForecast || isOfUse && s.forecaster.CanForecast() {
+		pending = s.forecaster.Start(ctx, candidate)
+		defer pending.Stop()
 	}
 	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
 		fmt.Sprint(in.percent()), in.Chain, in.IfMatch, string(in.RawBody))
 	check := s.Guard.For(in.GuardInput)
 	result, body, err := s.changeFilter(ctx, request, in.Name, func() (*statepb.Operation, error) {
 		if in.needsImpactCheck() { // Not before: a repeated request must get the result of the first.
-			if err := s.stage.CheckImpact(ctx, candidate, awaitForecast(ctx, forecast)); err != nil {
+			if err := s.Guard.Assessor.CheckVersion(ctx, candidate, awaitForecast(ctx, pending)); err != nil {
 				return nil, err
 			}
 		}
@@ -119,15 +120,15 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	body.Warnings = endpoint.MistakesToReader(ctx, showRemarks(candidate.Warnings))
 	body.Warnings = append(body.Warnings, check.Finish(ctx).Warnings...)
 	if in.Forecast != neverForecast {
-		body.Forecast = awaitForecast(ctx, forecast)
+		body.Forecast = awaitForecast(ctx, pending)
 	}
 	return endpoint.AnswerCreated(result, body, "filters", in.Name, "versions", strconv.Itoa(body.Newest)), nil
 }
 
 // checkPushed refuses a version that is admitted, but not as it is pushed.
-func (s *Service) checkPushed(in *pushFilterInput, candidate *staging.Candidate) error {
+func (s *Service) checkPushed(in *pushFilterInput, candidate *vetting.Candidate) error {
 	if in.Promote != "" {
-		return s.stage.CheckEdgesRun(candidate)
+		return s.admitter.CheckEdgesRun(candidate)
 	}
 	if in.Strict {
 		return candidate.CheckFuel()
@@ -136,13 +137,13 @@ func (s *Service) checkPushed(in *pushFilterInput, candidate *staging.Candidate)
 }
 
 // admit returns the version in a request's body, which is a rule set or a module.
-func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*staging.Candidate, error) {
+func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*vetting.Candidate, error) {
 	mediaType, _, _ := mime.ParseMediaType(in.ContentType) // One that cannot be parsed is unknown.
 	switch mediaType {
 	case "application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml":
-		return s.stage.AdmitRules(ctx, in.Name, in.RawBody)
+		return s.admitter.AdmitRules(ctx, in.Name, in.RawBody)
 	case "application/wasm":
-		return s.stage.AdmitModule(ctx, in.Name, in.RawBody)
+		return s.admitter.AdmitModule(ctx, in.Name, in.RawBody)
 	}
 	return nil, endpoint.Problem(http.StatusUnsupportedMediaType, fmt.Sprintf(
 		"Content-Type is %q; send a rule set as application/yaml or a module as application/wasm", in.ContentType))
@@ -151,7 +152,7 @@ func (s *Service) admit(ctx context.Context, in *pushFilterInput) (*staging.Cand
 // stageOperation returns the operation that stores a candidate as a push asks. It lacks a module that is too
 // large for it.
 func (s *Service) stageOperation(
-	ctx context.Context, in *pushFilterInput, candidate *staging.Candidate, expected *feedpb.Revision,
+	ctx context.Context, in *pushFilterInput, candidate *vetting.Candidate, expected *feedpb.Revision,
 ) (_ *statepb.StageFilter, err error) {
 	stage := &statepb.StageFilter{
 		Name:     in.Name,
@@ -174,12 +175,12 @@ func (s *Service) stageOperation(
 	return stage, err
 }
 
-func (s *Service) place(ctx context.Context, candidate *staging.Candidate, placing *statepb.Placing) error {
-	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return staging.Place(r, candidate, placing) })
+func (s *Service) place(ctx context.Context, candidate *vetting.Candidate, placing *statepb.Placing) error {
+	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return vetting.Place(r, candidate, placing) })
 }
 
 // uploadParts stores a candidate's module ahead of the operation that stages it, and its source too if that is large.
-func (s *Service) uploadParts(ctx context.Context, stage *statepb.StageFilter, candidate *staging.Candidate) error {
+func (s *Service) uploadParts(ctx context.Context, stage *statepb.StageFilter, candidate *vetting.Candidate) error {
 	err := s.checkUnchanged(ctx, candidate.Name, stage.GetExpected())
 	if err != nil {
 		return err

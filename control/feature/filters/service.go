@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/risk"
-	"suodi/control/feature/filters/rollout"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/forecast"
+	"suodi/control/feature/filters/guard"
+	"suodi/control/feature/filters/vetting"
 )
 
 // Service answers the feature's requests.
@@ -16,25 +16,24 @@ type Service struct {
 	// Guard checks the changes that decide visits, also those of other features.
 	Guard *Guard
 
-	stage *staging.Stage
+	admitter   *vetting.Admitter
+	forecaster *forecast.Forecaster
 }
 
 // Config configures a Service.
 type Config struct {
-	// Runner runs filters for forecasts; nil: on a host of this process.
-	Runner rollout.Runner
+	// GoFilters admits modules of class go.
+	GoFilters bool
 	// Patience is the least time that each step of a forecast gets; 0: a few seconds.
 	Patience time.Duration
 }
 
 // New returns the feature for one node.
 func New(core *endpoint.Core, config Config) *Service {
-	if config.Runner == nil {
-		config.Runner = rollout.HostRunner{}
-	}
-	stage := &staging.Stage{Backend: core.Backend, Runner: config.Runner, Patience: config.Patience}
-	assessor := &risk.Assessor{Stage: stage, Catalog: core.Catalog, Now: core.Now}
-	return &Service{Core: core, Guard: &Guard{Core: core, Assessor: assessor}, stage: stage}
+	admitter := &vetting.Admitter{Backend: core.Backend, GoFilters: config.GoFilters, Patience: config.Patience}
+	forecaster := &forecast.Forecaster{Admitter: admitter, Now: core.Now}
+	assessor := &guard.Assessor{Forecaster: forecaster, Catalog: core.Catalog}
+	return &Service{Core: core, Guard: &Guard{Core: core, Assessor: assessor}, admitter: admitter, forecaster: forecaster}
 }
 
 // Register adds the feature's operations to the API.

@@ -5,13 +5,10 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 	"time"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/replay"
-	"suodi/control/feature/filters/staging"
-	"suodi/control/protocol/link"
+	"suodi/control/feature/filters/forecast"
 )
 
 const (
@@ -33,7 +30,7 @@ type tryFilterInput struct {
 }
 
 // ReplayReport is the answer of trying a rule set on a log.
-type ReplayReport replay.Report
+type ReplayReport forecast.Report
 
 type tryFilterOutput struct{ Body *ReplayReport }
 
@@ -53,17 +50,13 @@ func (s *Service) tryFilter(ctx context.Context, in *tryFilterInput) (*tryFilter
 	if len(in.Body.Log) > maxTriedLog {
 		return nil, tooLong
 	}
-	candidate, err := s.stage.AdmitRules(ctx, in.Name, []byte(in.Body.Source))
-	if err != nil {
-		return nil, err
-	}
-	config, err := s.replayOf(ctx, candidate)
+	candidate, err := s.admitter.AdmitRules(ctx, in.Name, []byte(in.Body.Source))
 	if err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithTimeout(ctx, tryTimeout)
 	defer cancel()
-	report, err := replay.Run(limited, config, bytes.NewReader(in.Body.Log))
+	report, err := s.forecaster.Replay(limited, candidate, s.Country, bytes.NewReader(in.Body.Log))
 	switch {
 	case err == nil:
 		return &tryFilterOutput{Body: (*ReplayReport)(report)}, nil
@@ -71,34 +64,8 @@ func (s *Service) tryFilter(ctx context.Context, in *tryFilterInput) (*tryFilter
 		return nil, ctx.Err()
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, tooLong
-	case errors.Is(err, replay.ErrNoRequests):
+	case errors.Is(err, forecast.ErrNoRequests):
 		return nil, endpoint.Problem(http.StatusUnprocessableEntity, err.Error())
 	}
 	return nil, endpoint.Problem(http.StatusUnprocessableEntity, "the log cannot be tried: "+err.Error())
-}
-
-// replayOf returns what a log is run through to try a candidate.
-func (s *Service) replayOf(ctx context.Context, candidate *staging.Candidate) (config replay.Config, err error) {
-	active, err := s.stage.Active(ctx, candidate.Name)
-	if err != nil {
-		return config, err
-	}
-	view, err := endpoint.Latest(ctx, s.Core, s.Catalog.Read)
-	if err != nil {
-		return config, err
-	}
-	zones := view.TimeZones()
-	config = replay.Config{
-		InForce:   replay.Version{Module: active.Module, Params: active.Params},
-		New:       replay.Version{Module: candidate.Module, Rules: candidate.Rules},
-		Platforms: candidate.Rules.Platforms(),
-		Countries: s.Country,
-		Host:      string(view.Default),
-		Zone:      func(host string) *time.Location { return zones(link.Domain(host)) },
-	}
-	if config.New.Params, err = active.ParamsFor(candidate); err != nil {
-		return config, err
-	}
-	config.Lists, err = s.stage.Lists(ctx, slices.Concat(active.Asks(), candidate.Asks()))
-	return config, err
 }

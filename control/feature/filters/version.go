@@ -13,7 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"suodi/control/api/endpoint"
-	"suodi/control/feature/filters/staging"
+	"suodi/control/feature/filters/vetting"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -84,7 +84,7 @@ func (s *Service) listVersions(ctx context.Context, in *FilterPath) (*listVersio
 		}
 		for _, v := range versions {
 			shown := &version{FilterVersion: v}
-			shown.source, err = staging.SourceOf(r, v)
+			shown.source, err = vetting.SourceOf(r, v)
 			if err != nil {
 				return err
 			}
@@ -143,7 +143,7 @@ func (v *version) text() ([]byte, error) {
 
 func (s *Service) readVersion(ctx context.Context, name string, number int) (*version, error) {
 	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*version, error) {
-		stored, err := staging.FindVersion(r, name, uint32(number))
+		stored, err := vetting.FindVersion(r, name, uint32(number))
 		if err != nil {
 			return nil, err
 		}
@@ -152,7 +152,7 @@ func (s *Service) readVersion(ctx context.Context, name string, number int) (*ve
 				"version %d of filter %s does not exist or is no longer kept; GET /v1/filters/%s/versions lists the versions",
 				number, name, name))
 		}
-		source, err := staging.SourceOf(r, stored)
+		source, err := vetting.SourceOf(r, stored)
 		return &version{FilterVersion: stored, source: source}, err
 	})
 }

@@ -1,0 +1,39 @@
+package vetting_test
+
+import (
+	"strings"
+	"testing"
+
+	"suodi/control/feature/filters/vetting"
+	"suodi/control/protocol/feed"
+)
+
+// fleet is a backend with some connected edges.
+type fleet struct {
+	vetting.Backend
+	edges []feed.Edge
+}
+
+func (f fleet) Edges() []feed.Edge { return f.edges }
+
+func TestOldEdgesKeepAnswersOut(t *testing.T) {
+	t.Parallel()
+	admitter := newAdmitter(t)
+	plain := admit(t, admitter, ruleSet("visit.bot", "deny"))
+	answering := admit(t, admitter, ruleSet("visit.bot", "deny\n    status: 451"))
+	edges := []feed.Edge{{ID: "new", Level: feed.LatestLevel}, {ID: "old"}}
+	admitter.Backend = fleet{admitter.Backend, edges}
+	if err := admitter.CheckEdgesRun(plain); err != nil {
+		t.Errorf("rules that every edge runs: %v", err)
+	}
+	if err := admitter.CheckEdgesRun(
+		answering,
+	); err == nil ||
+		!strings.Contains(err.Error(), "too old for answers: old;") {
+		t.Errorf("with an old edge: %v", err)
+	}
+	admitter.Backend = fleet{admitter.Backend, edges[:1]}
+	if err := admitter.CheckEdgesRun(answering); err != nil {
+		t.Errorf("without it: %v", err)
+	}
+}
