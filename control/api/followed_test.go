@@ -135,3 +135,12 @@ func TestImportStaysOnItsDomain(t *testing.T) {
 	n.do("GET", "/v1/links?domain=b.example", "").is(nil, "links", 0)
 	importRedirects(n, "&domain=b.example%3Db.example", file).is(0, "failed").is("b.example", "rule_sets", 0, "domain")
 }
+
+func TestKindsOfGroupsStayInTheirPlace(t *testing.T) {
+	t.Parallel()
+	n := openAgency(t)
+	const template = `{"title":"Secret club","fields":{"space":"b","live":{"lasts":5,"slots":[{"name":"a"}]}}}`
+	n.do("PUT", "/v1/templates/club", template).want(200)
+	n.do("GET", "/v1/live-codes", "").want(200).is("Secret club", "presets", 7, "title")
+	n.owner.do("GET", "/v1/live-codes", "").want(200).lacks("club")
+}

@@ -200,7 +200,7 @@ func (s *Service) createLiveCode(ctx context.Context, in *newLiveCodeInput) (*en
 
 func (s *Service) listLiveCodes(ctx context.Context, _ *struct{}) (*listLiveCodesOutput, error) {
 	return endpoint.Latest(ctx, s.Core, func(r raftstore.Reader) (*listLiveCodesOutput, error) {
-		presets, err := showPresets(r)
+		presets, err := s.showPresets(ctx, r)
 		if err != nil {
 			return nil, err
 		}

@@ -4,8 +4,11 @@ import (
 	"context"
 	"strings"
 
+	"suodi/control/api/endpoint"
 	"suodi/control/feature/groups/livecode"
+	"suodi/control/feature/links"
 	"suodi/control/protocol/link"
+	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/raftstore"
 )
@@ -19,8 +22,19 @@ type presetBody struct {
 	Own   bool   `json:"own" doc:"Whether it is a link template of that name, which you can change with PUT /v1/templates/{name}."`
 }
 
-func showPresets(r raftstore.Reader) ([]presetBody, error) {
-	presets, err := livecode.Presets(r)
+// presets returns the kinds of groups for a request's caller, without other clients' own.
+func (s *Service) presets(ctx context.Context, r raftstore.Reader) ([]livecode.Preset, error) {
+	view, err := s.Catalog.Read(r)
+	if err != nil {
+		return nil, err
+	}
+	return livecode.Presets(r, func(template *state.Template) bool {
+		return links.SeesTemplate(endpoint.CallerOf(ctx), view, template)
+	})
+}
+
+func (s *Service) showPresets(ctx context.Context, r raftstore.Reader) ([]presetBody, error) {
+	presets, err := s.presets(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +50,13 @@ func (s *Service) FillKind(ctx context.Context, live *link.Live, given []byte) e
 	if live == nil || strings.TrimSpace(live.Kind) == "" {
 		return nil
 	}
-	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error { return livecode.FillKind(r, live, given) })
+	return s.Backend.ReadLatest(ctx, func(r raftstore.Reader) error {
+		presets, err := s.presets(ctx, r)
+		if err != nil {
+			return err
+		}
+		return livecode.FillKind(presets, live, given)
+	})
 }
 
 // withPreset completes the fields of a new live code with those of its kind.

@@ -102,7 +102,7 @@ func (s *Service) listTemplates(ctx context.Context, in *endpoint.ObjectPage) (*
 			return nil, err
 		}
 		caller := endpoint.CallerOf(ctx)
-		isHidden := func(template state.Template) bool { return !seesTemplate(caller, view, &template) }
+		isHidden := func(template state.Template) bool { return !SeesTemplate(caller, view, &template) }
 		all = slices.DeleteFunc(all, isHidden)
 		return all[:min(len(all), limit)], nil
 	}
@@ -119,14 +119,14 @@ func (s *Service) findTemplate(ctx context.Context, r raftstore.Reader, name str
 		return nil, err
 	}
 	view, err := s.Catalog.Read(r)
-	if err != nil || !seesTemplate(endpoint.CallerOf(ctx), view, template) {
+	if err != nil || !SeesTemplate(endpoint.CallerOf(ctx), view, template) {
 		return nil, err
 	}
 	return template, nil
 }
 
-// seesTemplate reports whether a template is of the caller's places, or prescribed for their links.
-func seesTemplate(caller endpoint.Caller, view *catalog.View, template *state.Template) bool {
+// SeesTemplate reports whether a template is of the caller's places, or prescribed for their links.
+func SeesTemplate(caller endpoint.Caller, view *catalog.View, template *state.Template) bool {
 	prescribesIt := func(role *statepb.Role) bool { return role.GetTemplate() == template.GetName() }
 	isPrescribed := slices.ContainsFunc(caller.User().GetRoles(), prescribesIt)
 	return isPrescribed || view.NewChecker(caller.Grant()).SeesTemplate(template)

@@ -1,6 +1,7 @@
 package livecode_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -165,7 +166,10 @@ func TestFillKind(t *testing.T) {
 		{kind: "book club", given: `{}`},
 	} {
 		live := &link.Live{Kind: test.kind}
-		w.read(func(r raftstore.Reader, _ *link.Link) error { return livecode.FillKind(r, live, []byte(test.given)) })
+		w.read(func(r raftstore.Reader, _ *link.Link) error {
+			presets, err := livecode.Presets(r, func(*state.Template) bool { return true })
+			return errors.Join(err, livecode.FillKind(presets, live, []byte(test.given)))
+		})
 		if live.Lasts != test.lasts || live.Pass != test.pass {
 			t.Errorf("%q with %s lasts %d hours, pass %t", test.kind, test.given, live.Lasts, live.Pass)
 		}

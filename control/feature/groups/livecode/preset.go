@@ -33,8 +33,8 @@ var builtIn = []Preset{
 }
 
 // Presets returns all kinds of groups. A link template with the field live replaces the built-in kind of the same
-// name, or adds another one.
-func Presets(r raftstore.Reader) ([]Preset, error) {
+// name, or adds another one, if it is among those that are seen.
+func Presets(r raftstore.Reader, isSeen func(*state.Template) bool) ([]Preset, error) {
 	templates, err := state.Templates(r, "", 0)
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func Presets(r raftstore.Reader) ([]Preset, error) {
 	presets := slices.Clone(builtIn)
 	for _, template := range templates {
 		live := liveOf(&template)
-		if live == nil {
+		if live == nil || !isSeen(&template) {
 			continue
 		}
 		name := template.GetName()
@@ -72,7 +72,7 @@ func liveOf(template *state.Template) *link.Live {
 
 // FillKind sets Lasts and Pass of a live code to those of its kind, unless given, the link's fields as JSON, contains
 // them: a group of the kind paid must not be open to everybody by accident.
-func FillKind(r raftstore.Reader, live *link.Live, given []byte) error {
+func FillKind(presets []Preset, live *link.Live, given []byte) error {
 	var explicit struct {
 		Live struct {
 			Lasts *int
@@ -80,10 +80,6 @@ func FillKind(r raftstore.Reader, live *link.Live, given []byte) error {
 		}
 	}
 	if err := json.Unmarshal(given, &explicit); err != nil {
-		return err
-	}
-	presets, err := Presets(r)
-	if err != nil {
 		return err
 	}
 	at := indexOfPreset(presets, strings.TrimSpace(live.Kind))
