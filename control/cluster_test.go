@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -422,6 +423,7 @@ func TestClusterNodeWithoutItsState(t *testing.T) {
 		if older == string(data) {
 			t.Errorf("%s does not say that the state was opened: %s", path, data)
 		}
+		older = regexp.MustCompile(`,\s*"checksum": "\w+"`).ReplaceAllString(older, "")
 		if err := os.WriteFile(path, []byte(older), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -132,6 +132,7 @@ func TestClusterNodeWithAnotherState(t *testing.T) {
 
 	c.ask(0, "DELETE", "/v1/cluster/nodes/n3", "", http.StatusOK)
 	c.stop(2)
+	c.ask(0, "POST", "/v1/cluster/leader", `{"node":"n1"}`, http.StatusOK) // New nodes ask that one.
 	c.add()
 	c.awaitText(3, "/v1/links/go.example.com/pay", "https://example.org/pay")
 	c.awaitText(3, "/metrics", "\nsuodi_node_ready 1")

@@ -40,7 +40,7 @@ func replaceInLog(t *testing.T, dir, old, wrong string) {
 	write(t, path, bytes.ReplaceAll(content, []byte(old), []byte(wrong)))
 }
 
-func TestDamagedEntryIsNotApplied(t *testing.T) {
+func TestClusterDamagedEntryIsNotApplied(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	apply(t, open(t, testConfig(t, dir)), "set pay AAAA")
@@ -53,7 +53,7 @@ func TestDamagedEntryIsNotApplied(t *testing.T) {
 }
 
 // The state is whole, so the node runs. Whoever asks for the entry is told to take the state instead.
-func TestDamagedEntryThatTheStateHas(t *testing.T) {
+func TestClusterDamagedEntryThatTheStateHas(t *testing.T) {
 	t.Parallel()
 	for name, later := range map[string]int{"last": 0, "earlier": 3} {
 		t.Run(name, func(t *testing.T) {
@@ -84,7 +84,7 @@ func TestDamagedEntryThatTheStateHas(t *testing.T) {
 	}
 }
 
-func TestEntryThatArrivesDamagedIsRefused(t *testing.T) {
+func TestClusterEntryThatArrivesDamagedIsRefused(t *testing.T) {
 	t.Parallel()
 	s := open(t, testConfig(t, t.TempDir()))
 	_, index := apply(t, s, "set pay AAAA")
@@ -108,7 +108,7 @@ func openRawLog(t *testing.T, path string) *raftboltdb.BoltStore {
 	return bolt
 }
 
-func TestEntriesWithoutChecksumsAreApplied(t *testing.T) {
+func TestClusterEntriesWithoutChecksumsAreApplied(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	_, last := apply(t, open(t, testConfig(t, dir)), "set pay AAAA")
@@ -167,7 +167,7 @@ func (l *rawLog) change(bolt *raftboltdb.BoltStore, random *rand.Rand) error {
 }
 
 // Whatever happens to one file, a store has all that it had, or says that it is damaged.
-func TestDamagedFiles(t *testing.T) {
+func TestClusterDamagedFiles(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := open(t, testConfig(t, dir))

@@ -8,7 +8,7 @@ import (
 	"suodi/raftstore"
 )
 
-func TestViewAt(t *testing.T) {
+func TestClusterViewAt(t *testing.T) {
 	t.Parallel()
 	s := open(t, testConfig(t, t.TempDir()))
 	_, first := apply(t, s, "set a 0")

@@ -151,10 +151,10 @@ func (c *cluster) done(ops ...*statepb.Operation) *statepb.Outcome {
 	return outcomes[len(outcomes)-1]
 }
 
-// unaudited returns the state without its audit log.
+// unaudited returns the state without its audit log, and without the sum of all writes, which includes that log's.
 func (c *cluster) unaudited() map[string][]byte {
 	values := maps.Clone(c.values)
-	maps.DeleteFunc(values, func(k string, _ []byte) bool { return k[0] == 'a' || k[0] == 't' })
+	maps.DeleteFunc(values, func(k string, _ []byte) bool { return k[0] == 'a' || k[0] == 't' || k == "Gh" })
 	return values
 }
 
