@@ -116,59 +116,40 @@ Exit codes: 0 success, 1 failure, 2 invalid command line.`)
 		}
 		return help(cmd, args)
 	}
-	root.AddCommand(
-		daemon.DevCommand(c),
-		up.Command(c),
-		daemon.ServeCommand(c),
-		daemon.ConfigCommand(c),
-		links.Command(
-			c,
-		),
-		live.Command(c),
-		weeks.Command(c),
-		domains.Command(c),
-		sites.Command(c),
-		links.TemplateCommand(c),
-		links.QRCommand(c),
-		transfer.ImportCommand(c),
-		transfer.ExportCommand(c),
-		apply.Command(c),
-		blocklists.Command(c),
-		webhooks.Command(c),
-		webhooks.EventsCommand(c),
-		certificates.Command(c),
-		stats.Command(
-			c,
-		),
-		campaigns.Command(c),
-		customers.Command(c),
-		orders.Command(c),
-		partners.Command(c),
-		platforms.Command(c),
-		filters.Command(c, apply.ReadRules),
-		lists.Command(c),
-		people.UserCommand(
-			c,
-		),
-		people.InvitationCommand(c),
-		people.SessionCommand(c),
-		people.ReportCommand(c),
-		people.SpaceCommand(c),
-		people.ProviderCommand(c),
-		people.MailCommand(c),
-		tokens.Command(c),
-		audit.Command(c),
-		fleet.Command(
-			c,
-		),
-		workers.Command(c),
-		clusters.Command(c, up.InviteCommand(c), up.JoinCommand(c)),
-		clusters.BackupsCommand(c),
-		ops.Command(c),
-		ops.DoctorCommand(c),
-		version,
-	)
+	addCommands(root, c)
+	root.AddCommand(version)
 	return root
+}
+
+// addCommands adds the commands, in sections by what people do with them.
+func addCommands(root *cobra.Command, c *command.Line) {
+	usage.AddSection(root, "Everyday",
+		daemon.DevCommand(c), links.Command(c), stats.Command(c), domains.Command(c), transfer.ImportCommand(c),
+	)
+	usage.AddSection(root, "Link and Site",
+		links.TemplateCommand(c), links.QRCommand(c), transfer.ExportCommand(c), apply.Command(c), sites.Command(c),
+		certificates.Command(c),
+	)
+	usage.AddSection(root, "Campaign and Community",
+		campaigns.Command(c), orders.Command(c), customers.Command(c), partners.Command(c), live.Command(c),
+		weeks.Command(c),
+	)
+	usage.AddSection(root, "Rule and Safety",
+		filters.Command(c, apply.ReadRules), lists.Command(c), platforms.Command(c), blocklists.Command(c),
+		people.ReportCommand(c),
+	)
+	usage.AddSection(root, "People and Access",
+		people.UserCommand(c), people.InvitationCommand(c), people.SessionCommand(c), people.SpaceCommand(c),
+		people.ProviderCommand(c), tokens.Command(c), audit.Command(c),
+	)
+	usage.AddSection(root, "Integration",
+		webhooks.Command(c), webhooks.EventsCommand(c), people.MailCommand(c),
+	)
+	usage.AddSection(root, "Server",
+		up.Command(c), daemon.ServeCommand(c), daemon.ConfigCommand(c), fleet.Command(c), workers.Command(c),
+		clusters.Command(c, up.InviteCommand(c), up.JoinCommand(c)), clusters.BackupsCommand(c), ops.Command(c),
+		ops.DoctorCommand(c),
+	)
 }
 
 func versionCommand(c *command.Line) *cobra.Command {

@@ -27,7 +27,7 @@ func Wrong(cmd *cobra.Command, format string, args ...any) error {
 
 // Group returns a command that only holds others.
 func Group(use, short, long string) *cobra.Command {
-	return &cobra.Command{
+	group := &cobra.Command{
 		Use: use, Short: short, Long: long,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -44,6 +44,18 @@ func Group(use, short, long string) *cobra.Command {
 			return Wrong(cmd, "%q is not a %s command%s", args[0], cmd.CommandPath(), hint)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	// What follows an unknown command is not read, or its flags would be blamed instead.
+	group.Flags().SetInterspersed(false)
+	return group
+}
+
+// AddSection adds commands under a heading of their own in a group's help.
+func AddSection(group *cobra.Command, title string, commands ...*cobra.Command) {
+	group.AddGroup(&cobra.Group{ID: title, Title: title + " Commands:"})
+	for _, cmd := range commands {
+		cmd.GroupID = title
+		group.AddCommand(cmd)
 	}
 }
 
