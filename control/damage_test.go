@@ -159,7 +159,7 @@ func (s *soundNode) tryDamage(t *testing.T, pattern string, kind damagetest.Kind
 	}
 }
 
-var wayOut = regexp.MustCompile(`suodi cluster|delete it|join again`)
+var wayOut = regexp.MustCompile(`suodi cluster|delete it`)
 
 func isEmptyFile(name string) bool {
 	info, err := os.Stat(name)

@@ -4,13 +4,14 @@ import (
 	"errors"
 	"fmt"
 
+	"suodi/control/protocol/identity"
 	"suodi/raftstore"
 )
 
 // withWayOut adds to an error about a damaged file what an operator can do with the member of that ID; empty: the node
 // is standalone. It returns other errors as they are.
 func withWayOut(err error, member string) error {
-	if !errors.Is(err, raftstore.ErrCorrupt) {
+	if !errors.Is(err, raftstore.ErrCorrupt) && !errors.Is(err, identity.ErrDamaged) {
 		return err
 	}
 	const restore = "restore a backup into an empty data folder (`suodi cluster restore`); edges serve their links meanwhile"

@@ -98,7 +98,7 @@ func (n *Node) openIdentity(ctx context.Context) error {
 		n.secure.keys = keys
 		return nil
 	case !errors.Is(err, identity.ErrNone):
-		return n.WithWayOut(fmt.Errorf("identity: %w", err))
+		return n.WithWayOut(err)
 	case n.config.JoinToken == "" && n.config.Secrets.Nodes == "" || n.file == nil || n.file.ClusterID != "":
 		return nil
 	}

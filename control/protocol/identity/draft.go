@@ -118,7 +118,7 @@ func readKey(name string) (crypto.Signer, error) {
 	}
 	key, err := decodeKey(text)
 	if err != nil {
-		return nil, fmt.Errorf("identity: %s is %w: %w; remove the folder to join again", name, ErrDamaged, err)
+		return nil, fmt.Errorf("identity: %s is %w: %w", name, ErrDamaged, err)
 	}
 	return key, nil
 }

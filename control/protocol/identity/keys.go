@@ -97,7 +97,7 @@ func read(dir string) (*pair, error) {
 		if err == nil {
 			return p, nil
 		}
-		keyErr = fmt.Errorf("identity: %s is %w: %w; remove the folder to join again",
+		keyErr = fmt.Errorf("identity: %s is %w: %w",
 			suspects(dir, ca, certificate), ErrDamaged, err)
 	}
 	if key, err := readKey(next); err == nil {
