@@ -300,3 +300,6 @@ func (s *Server) PretendHandover() (undo func()) {
 func (s *Server) WriteOtherFiles() error {
 	return errors.Join(s.sales.Add(&feedpb.Sale{Id: []byte("order")}), s.writeDiskCheck())
 }
+
+// UsesIOUring reports whether the edge serves connections over io_uring.
+func (s *Server) UsesIOUring() bool { return s.ring.loops != nil }

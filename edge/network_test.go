@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"suodi/control/lib/await"
+	"suodi/control/lib/unchecked"
 	"suodi/edge"
 	"suodi/edge/cert"
 )
@@ -51,10 +52,14 @@ func bothWays(t *testing.T, test func(t *testing.T, openSite siteOpener)) {
 	for _, way := range []string{edge.IOUringAuto, edge.IOUringOff} {
 		t.Run("io_uring "+way, func(t *testing.T) {
 			test(t, func(t *testing.T, change func(*edge.Config)) *edge.Server {
-				return openSite(t, func(c *edge.Config) {
+				server := openSite(t, func(c *edge.Config) {
 					c.IOUring = way
 					change(c)
 				})
+				if way == edge.IOUringAuto && !server.UsesIOUring() {
+					unchecked.Note(t, "edges with io_uring: this system lacks or denies it, so their tests ran without it")
+				}
+				return server
 			})
 		})
 	}

@@ -21,6 +21,7 @@ import (
 
 	"suodi/control/leader/certificates/acmetest"
 	"suodi/control/lib/await"
+	"suodi/control/lib/unchecked"
 )
 
 // watch is a Prometheus that watches a cluster by the rules that it gives.
@@ -119,6 +120,9 @@ func TestClusterAlerts(t *testing.T) {
 	n := &nodes{t: t, dir: t.TempDir(), program: plainProgram, flags: []string{"--backup", place, "--backup-key", key.String(), "--private-webhooks", "yes"}}
 	disk, small := filepath.Join(n.dir, "disk"), filepath.Join(n.dir, "small")
 	mounts := os.Geteuid() == 0
+	if !mounts {
+		unchecked.Note(t, "alerts about full disks: mounting small ones needs root")
+	}
 	resize := func(disk, how, size string) {
 		if mounts {
 			must(t, exec.Command("mount", "-t", "tmpfs", "-o", how+"size="+size, "tmpfs", disk).Run())

@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"suodi/bench/chaos"
+	"suodi/control/lib/unchecked"
 )
 
 // TestClusterChaos is a short run of the chaos kit with a few faults; make chaos draws from all. One of them
 // restores the cluster from a backup that is older than the edges' links.
 func TestClusterChaos(t *testing.T) {
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
-		t.Skip("the chaos kit makes network namespaces: it needs Linux and root")
+		unchecked.Skip(t, "the chaos kit: its network namespaces need Linux and root")
 	}
 	if err := chaos.Check(); err != nil {
 		t.Fatal(err)

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"suodi/control/lib/unchecked"
 )
 
 // pods runs what our Helm chart describes without Kubernetes: each pod is a process with a loopback address of its own
@@ -102,7 +104,7 @@ func (p *pods) serves(n *nodes, slug string) {
 // A pod that has lost its disk comes back as another node.
 func TestClusterPods(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("names that only some processes resolve need root")
+		unchecked.Skip(t, "nodes that find each other by name: names that only some processes resolve need root")
 	}
 	t.Parallel()
 	p := newPods(t)

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"suodi/control/lib/await"
+	"suodi/control/lib/unchecked"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/edge/table"
@@ -27,7 +28,7 @@ func smallDisk(t *testing.T, size int) string {
 	dir := t.TempDir()
 	err := unix.Mount("tmpfs", dir, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, fmt.Sprintf("size=%d,mode=700", size))
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
-		t.Skipf("a full disk is NOT tested: mounting a small one needs root (CAP_SYS_ADMIN): %v", err)
+		unchecked.Skip(t, "an edge's full disk: mounting a small one needs root (CAP_SYS_ADMIN): "+err.Error())
 	}
 	check(t, err)
 	t.Cleanup(func() {
