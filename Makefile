@@ -14,6 +14,7 @@ BENCHTIME ?= 1s
 CHAOS ?= 1m
 COUNT ?= 5
 TIER ?= short
+LINTED ?= ./...
 PREFIX ?= /usr/local
 
 help: ## list these targets
@@ -22,12 +23,12 @@ help: ## list these targets
 deps: ## install what building and testing need (apt-get when root on Debian)
 	@./.ci/deps
 
-# Debuggers want more than this builds, which is a seventh of the compiler's time: go build has it.
+SERVERS := ./control/cmd/suodi ./edge/cmd/suodi-edge
+
 build: ## build bin/suodi, bin/suodi-edge and bin/suodi-bench
 	@./.ci/deps build
 	@./.ci/console
-	@mkdir -p bin
-	CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -ldflags "-X suodi/control/lib/buildinfo.version=$$(.ci/version)" -o bin/ ./control/cmd/suodi ./edge/cmd/suodi-edge ./bench/cmd/suodi-bench
+	@./.ci/build $(SERVERS) ./bench/cmd/suodi-bench
 
 worker: ## build bin/suodi-edge.wasm, the edge for Cloudflare Workers and Node
 	@./.ci/deps build
@@ -45,7 +46,10 @@ package: build ## write a package, an archive and a container image for this sys
 release: build ## write them for every system, with checksums and a software bill of materials
 	@.package/build release
 
-run: build ## build, then run a control plane and an edge on this machine
+run: ## build a control plane and an edge, and run them on this machine
+	@./.ci/deps build
+	@./.ci/console
+	@./.ci/build $(SERVERS)
 	@exec bin/suodi dev $(ARGS)
 
 test: ## check in minutes that everything works: unit tests, a cluster, the console, the README's session
@@ -53,11 +57,11 @@ test: ## check in minutes that everything works: unit tests, a cluster, the cons
 	@$(MAKE) --no-print-directory build
 	.ci/tier $(TIER)
 
-test-all: ## run every test: the four tiers below, the first two at once
+test-all: ## run every test: with the race detector where it can find something, and in a browser
 	@./.ci/deps test-all
 	@./.ci/console
 	.ci/stage race .ci/tier race
-	.ci/stage budget .ci/tier budget
+	.ci/stage plain .ci/tier plain
 	@.ci/stage browser $(MAKE) --no-print-directory test-browser
 
 test-unit: ## run the tests that start nothing, in parallel, with the race detector
@@ -87,8 +91,8 @@ generate: deps ## regenerate the generated files
 	go generate ./...
 
 lint: deps ## run the linters
-	$(LINT) ./...
-	$(LINT) --config .ci/lint-new.yml --new-from-rev "$$(git log --diff-filter=A --format=%H -- .ci/lint-new.yml | tail -n 1)" ./...
+	$(LINT) $(LINTED)
+	$(LINT) --config .ci/lint-new.yml --new-from-rev "$$(git log --diff-filter=A --format=%H -- .ci/lint-new.yml | tail -n 1)" $(LINTED)
 	./.ci/console check
 	GOOS=wasip1 GOARCH=wasm go vet ./edge/worker/module
 	./.ci/worker check
