@@ -468,8 +468,16 @@ func TestImportRules(t *testing.T) {
 		{"the catalog changes many links", map[string]string{"suodi/control/state/catalog": "suodi/control/feature/transfer/bulk"}, "suodi/control/state/catalog → suodi/control/feature/transfer/bulk: arrows run"},
 		{"the cluster knows its leader's work", map[string]string{"suodi/control/cluster": "suodi/control/leader"}, "suodi/control/cluster → suodi/control/leader: a node is a member"},
 		{"control knows the edge", map[string]string{"suodi/control/api": "suodi/edge/page"}, "suodi/control/api → suodi/edge/page: a control plane runs without"},
-		{"a forecast asks the model edge", map[string]string{"suodi/control/api": modelEdge, modelEdge: "suodi/edge/answer"}, ""},
-		{"the model edge has a table", map[string]string{modelEdge: "suodi/edge/table"}, modelEdge + " → suodi/edge/table: a visit must"},
+		{
+			"a forecast asks the model edge",
+			map[string]string{"suodi/control/api": modelEdge, modelEdge: "suodi/edge/answer"},
+			"",
+		},
+		{
+			"the model edge has a table",
+			map[string]string{modelEdge: "suodi/edge/table"},
+			modelEdge + " → suodi/edge/table: a visit must",
+		},
 		{"state knows links", map[string]string{"suodi/raftstore": "suodi/control/protocol/link"}, "suodi/raftstore → suodi/control/protocol/link: replicated state"},
 		{"filters know links", map[string]string{"suodi/wasm/visit": "suodi/control/protocol/link"}, "suodi/wasm/visit → suodi/control/protocol/link: filters know visits"},
 		{"links know filters", map[string]string{"suodi/control/protocol/link": "suodi/wasm/abi"}, "suodi/control/protocol/link → suodi/wasm/abi: all packages share"},

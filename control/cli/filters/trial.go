@@ -101,7 +101,8 @@ func (t *trial) reportOn(verdict *model.Verdict) *trialReport {
 		File: t.file, Name: manifest.Name, Class: t.admitted.Class, Fail: cmp.Or(manifest.Fail, abi.FailOpen),
 		Action: verdict.Action.String(), URL: verdict.URL, Code: verdict.Code, Answer: forecast.AnswerOf(verdict),
 		Rule: verdict.Rule, RuleName: verdict.RuleName, Erred: verdict.Erred,
-		Fuel: min(verdict.Fuel, t.admitted.Fuel), FuelLimit: t.admitted.Fuel, Nanoseconds: float64(verdict.Took), Calls: 1,
+		Fuel: min(verdict.Fuel, t.admitted.Fuel), FuelLimit: t.admitted.Fuel,
+		Nanoseconds: float64(verdict.Took), Calls: 1,
 	}
 	reason, isDescribed := manifest.Codes[strconv.FormatUint(uint64(verdict.Code), 10)]
 	if isDescribed && (verdict.Action == abi.Deny || verdict.Action == abi.Guide) && verdict.Err == nil {
@@ -124,7 +125,8 @@ func (t *trial) undeclared(ctx context.Context, report *trialReport) (names []st
 		if err != nil {
 			return nil
 		}
-		other := &trial{file: t.file, admitted: t.admitted, params: t.params, setup: t.setup, request: t.request, repeat: 1}
+		other := *t
+		other.repeat = 1
 		if other.module, err = guest.AddManifest(t.module, text); err != nil {
 			return nil
 		}

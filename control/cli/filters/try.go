@@ -132,10 +132,12 @@ func (f *replayFlags) replay(ctx context.Context, c *command.Line, file string) 
 	}
 	replay := &forecast.Replay{}
 	versions := &versionLoader{line: c, platforms: platforms, lists: list.Sets{}, fromCluster: f.cluster}
-	if replay.InForce, _, err = versions.load(ctx, cmp.Or(f.against, "the active version"), earlier, params); err != nil {
+	replay.InForce, _, err = versions.load(ctx, cmp.Or(f.against, "the active version"), earlier, params)
+	if err != nil {
 		return nil, err
 	}
-	if replay.New, replay.Rules, err = versions.load(ctx, file, source, []byte(cmp.Or(f.params, string(params)))); err != nil {
+	replay.New, replay.Rules, err = versions.load(ctx, file, source, []byte(cmp.Or(f.params, string(params))))
+	if err != nil {
 		return nil, err
 	}
 	if replay.Rules != nil && !c.JSON {

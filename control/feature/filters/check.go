@@ -113,8 +113,8 @@ func (s *Service) tryVisit(
 ) (_ *forecast.Trial, err error) {
 	described := &forecast.Description{
 		Request: model.Request{Host: []byte(tried.Host), Time: s.Now()}, Slug: tried.Slug, Query: tried.Query,
-		UserAgent: tried.UserAgent, RequestedWith: tried.RequestedWith, Language: tried.Language, Referrer: tried.Referrer,
-		OtherHeaders: tried.Headers, Cookies: tried.Cookies,
+		UserAgent: tried.UserAgent, RequestedWith: tried.RequestedWith, Language: tried.Language,
+		Referrer: tried.Referrer, OtherHeaders: tried.Headers, Cookies: tried.Cookies,
 	}
 	if tried.IP != "" {
 		if described.Address, err = netip.ParseAddr(tried.IP); err != nil {

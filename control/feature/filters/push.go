@@ -90,12 +90,8 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 	if err := s.checkPushed(in, candidate); err != nil {
 		return nil, err
 	}
-	var pending *forecast.Pending
-	isOfUse := in.Forecast != neverForecast || in.needsImpactCheck()
-	if in.Forecast == alwaysForecast || isOfUse && s.forecaster.CanForecast() {
-		pending = s.forecaster.Start(ctx, candidate)
-		defer pending.Stop()
-	}
+	pending := s.startForecast(ctx, in, candidate)
+	defer pending.Stop()
 	request := endpoint.NewRequest(in.WriteInput, http.StatusCreated, "POST /v1/filters", in.Name, in.Promote,
 		fmt.Sprint(in.percent()), in.Chain, in.IfMatch, string(in.RawBody))
 	check := s.Guard.For(in.GuardInput)
@@ -123,6 +119,17 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 		body.Forecast = awaitForecast(ctx, pending)
 	}
 	return endpoint.AnswerCreated(result, body, "filters", in.Name, "versions", strconv.Itoa(body.Newest)), nil
+}
+
+// startForecast returns the forecast of a push, or nil if none is wanted or can be made.
+func (s *Service) startForecast(
+	ctx context.Context, in *pushFilterInput, candidate *vetting.Candidate,
+) *forecast.Pending {
+	isOfUse := in.Forecast != neverForecast || in.needsImpactCheck()
+	if in.Forecast == alwaysForecast || isOfUse && s.forecaster.CanForecast() {
+		return s.forecaster.Start(ctx, candidate)
+	}
+	return nil
 }
 
 // checkPushed refuses a version that is admitted, but not as it is pushed.

@@ -33,7 +33,9 @@ func New(core *endpoint.Core, config Config) *Service {
 	admitter := &vetting.Admitter{Backend: core.Backend, GoFilters: config.GoFilters, Patience: config.Patience}
 	forecaster := &forecast.Forecaster{Admitter: admitter, Now: core.Now}
 	assessor := &guard.Assessor{Forecaster: forecaster, Catalog: core.Catalog}
-	return &Service{Core: core, Guard: &Guard{Core: core, Assessor: assessor}, admitter: admitter, forecaster: forecaster}
+	return &Service{
+		Core: core, Guard: &Guard{Core: core, Assessor: assessor}, admitter: admitter, forecaster: forecaster,
+	}
 }
 
 // Register adds the feature's operations to the API.

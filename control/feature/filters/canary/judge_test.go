@@ -18,23 +18,58 @@ func TestJudge(t *testing.T) {
 	}{
 		{"nothing yet", canary.Tally{}, canary.Tally{}, ""},
 		{"unchanged", canary.Tally{Passed: 1900}, canary.Tally{Passed: 100}, ""},
-		{"denies everybody", canary.Tally{Passed: 1900}, canary.Tally{Denied: 100}, "denied 100% of 100 visits, the active version 0% of 1900"},
+		{
+			"denies everybody",
+			canary.Tally{Passed: 1900},
+			canary.Tally{Denied: 100},
+			"denied 100% of 100 visits, the active version 0% of 1900",
+		},
 		{"denies everybody, too few visits", canary.Tally{Passed: 1900}, canary.Tally{Denied: 99}, ""},
 		{"denies everybody, too few visits to compare with", canary.Tally{Passed: 99}, canary.Tally{Denied: 1000}, ""},
 		{"no longer denies", canary.Tally{Denied: 1900}, canary.Tally{Passed: 100}, "denied 0%"},
 		{"guides half", canary.Tally{Passed: 1900}, canary.Tally{Passed: 100, Guided: 100}, "guided 50%"},
 		{"routes half", canary.Tally{Passed: 1900}, canary.Tally{Passed: 100, Routed: 100}, "routed 50%"},
 		{"allows half", canary.Tally{Passed: 1900}, canary.Tally{Passed: 100, Allowed: 100}, "allowed 50%"},
-		{"cannot decide", canary.Tally{Passed: 1900}, canary.Tally{Passed: 200, Erred: 100}, "could not evaluate a condition for 50%"},
+		{
+			"cannot decide",
+			canary.Tally{Passed: 1900},
+			canary.Tally{Passed: 200, Erred: 100},
+			"could not evaluate a condition for 50%",
+		},
 		{"within the limit", canary.Tally{Passed: 100_000}, canary.Tally{Passed: 91_000, Denied: 9_000}, ""},
-		{"surely over the limit", canary.Tally{Passed: 100_000}, canary.Tally{Passed: 88_000, Denied: 12_000}, "denied 12%"},
+		{
+			"surely over the limit",
+			canary.Tally{Passed: 100_000},
+			canary.Tally{Passed: 88_000, Denied: 12_000},
+			"denied 12%",
+		},
 		{"over the limit by chance", canary.Tally{Passed: 1900}, canary.Tally{Passed: 88, Denied: 12}, ""},
 		{"same share denied", canary.Tally{Passed: 500, Denied: 500}, canary.Tally{Passed: 60, Denied: 45}, ""},
-		{"leads elsewhere", canary.Tally{Routed: 1900, Led: [32]uint64{3: 1900}}, canary.Tally{Routed: 100, Led: [32]uint64{5: 100}}, "led to a different destination for 100%"},
-		{"leads to the same", canary.Tally{Routed: 1900, Led: [32]uint64{3: 1900}}, canary.Tally{Routed: 100, Led: [32]uint64{3: 100}}, ""},
-		{"leads where an older edge does not tell", canary.Tally{Routed: 1900}, canary.Tally{Routed: 100, Led: [32]uint64{5: 100}}, ""},
+		{
+			"leads elsewhere",
+			canary.Tally{Routed: 1900, Led: [32]uint64{3: 1900}},
+			canary.Tally{Routed: 100, Led: [32]uint64{5: 100}},
+			"led to a different destination for 100%",
+		},
+		{
+			"leads to the same",
+			canary.Tally{Routed: 1900, Led: [32]uint64{3: 1900}},
+			canary.Tally{Routed: 100, Led: [32]uint64{3: 100}},
+			"",
+		},
+		{
+			"leads where an older edge does not tell",
+			canary.Tally{Routed: 1900},
+			canary.Tally{Routed: 100, Led: [32]uint64{5: 100}},
+			"",
+		},
 		{"breaks on all", canary.Tally{Passed: 1900}, canary.Tally{Failed: 100}, "failed on 100%"},
-		{"breaks on one in twenty", canary.Tally{Passed: 19_000}, canary.Tally{Passed: 950, Failed: 50}, "failed on 5%"},
+		{
+			"breaks on one in twenty",
+			canary.Tally{Passed: 19_000},
+			canary.Tally{Passed: 950, Failed: 50},
+			"failed on 5%",
+		},
 		{"breaks on two of many", canary.Tally{Passed: 1900}, canary.Tally{Passed: 98, Failed: 2}, ""},
 		{"breaks equally often", canary.Tally{Passed: 9000, Failed: 1000}, canary.Tally{Passed: 900, Failed: 100}, ""},
 		{"breaks, no version in force", canary.Tally{}, canary.Tally{Failed: 100}, "no other version had visits"},
@@ -65,7 +100,7 @@ func visit(r *rand.Rand, t *canary.Tally, denied, failed float64) {
 }
 
 // A canary that decides like the version in force is never halted, however long it runs and however
-// often it is judged; one that does not is halted soon.
+// often it is judged.
 func TestBudgetJudgeIsFair(t *testing.T) {
 	tight := canary.Thresholds{MaxFailures: 0.001, MaxChange: 0.001, MinVisits: 30}
 	for _, share := range []struct{ denied, failed float64 }{{0, 0}, {0.01, 0}, {0.3, 0.01}, {0.5, 0.2}, {0.97, 0.01}} {
@@ -83,6 +118,9 @@ func TestBudgetJudgeIsFair(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestBudgetJudgeHaltsSoon(t *testing.T) {
 	for _, bad := range []struct {
 		name           string
 		denied, failed float64
@@ -103,7 +141,8 @@ func TestBudgetJudgeIsFair(t *testing.T) {
 					}
 					visit(r, &canary, bad.denied, bad.failed)
 					if canary.Visits() > bad.within {
-						t.Fatalf("seed %d: not halted after %d visits: %+v beside %+v", seed, bad.within, canary, inForce)
+						t.Fatalf("seed %d: not halted after %d visits: %+v beside %+v",
+							seed, bad.within, canary, inForce)
 					}
 				}
 			}

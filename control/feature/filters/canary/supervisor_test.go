@@ -80,11 +80,16 @@ func guarded(t *testing.T, f *fleet, test func(tick func())) {
 }
 
 func trialOf(started uint64) canary.Canary {
-	return canary.Canary{Filter: "x", Started: link.Revision{Epoch: 1, Index: started}, InForce: 1, Version: 2, Thresholds: standard}
+	return canary.Canary{
+		Filter: "x", Started: link.Revision{Epoch: 1, Index: started}, InForce: 1, Version: 2, Thresholds: standard,
+	}
 }
 
 func TestSupervisorHalts(t *testing.T) {
-	f := &fleet{leads: true, canaries: []canary.Canary{trialOf(1)}, tallies: map[string]canary.Reading{"a": reading("a", 1, passed(0), denied(0))}}
+	f := &fleet{
+		leads: true, canaries: []canary.Canary{trialOf(1)},
+		tallies: map[string]canary.Reading{"a": reading("a", 1, passed(0), denied(0))},
+	}
 	guarded(t, f, func(tick func()) {
 		tick()
 		f.set(func() {
@@ -107,7 +112,10 @@ func TestSupervisorHalts(t *testing.T) {
 // Another trial of the same version is judged by its own visits alone.
 func TestSupervisorStartsOver(t *testing.T) {
 	bad := map[string]canary.Reading{"a": reading("a", 1, passed(2000), denied(150))}
-	f := &fleet{leads: true, canaries: []canary.Canary{trialOf(1)}, tallies: map[string]canary.Reading{"a": reading("a", 1, passed(0), denied(0))}}
+	f := &fleet{
+		leads: true, canaries: []canary.Canary{trialOf(1)},
+		tallies: map[string]canary.Reading{"a": reading("a", 1, passed(0), denied(0))},
+	}
 	guarded(t, f, func(tick func()) {
 		tick()
 		f.set(func() { f.tallies, f.canaries = bad, []canary.Canary{trialOf(2)} })
@@ -121,7 +129,10 @@ func TestSupervisorStartsOver(t *testing.T) {
 
 // Only the leader judges, and only by visits since it became the leader.
 func TestSupervisorJudgesOnlyAsLeader(t *testing.T) {
-	f := &fleet{canaries: []canary.Canary{trialOf(1)}, tallies: map[string]canary.Reading{"a": reading("a", 1, passed(0), denied(0))}}
+	f := &fleet{
+		canaries: []canary.Canary{trialOf(1)},
+		tallies:  map[string]canary.Reading{"a": reading("a", 1, passed(0), denied(0))},
+	}
 	guarded(t, f, func(tick func()) {
 		f.set(func() { f.tallies["a"] = reading("a", 1, passed(2000), denied(150)) })
 		tick()

@@ -46,7 +46,8 @@ func (a affected) sorted() (all []Affected) {
 		all = append(all, kind)
 	}
 	slices.SortFunc(all, func(x, y Affected) int {
-		return cmp.Or(y.Visits-x.Visits, cmp.Compare(x.Who, y.Who), cmp.Compare(x.Before, y.Before), cmp.Compare(x.After, y.After))
+		return cmp.Or(y.Visits-x.Visits, cmp.Compare(x.Who, y.Who),
+			cmp.Compare(x.Before, y.Before), cmp.Compare(x.After, y.After))
 	})
 	return all
 }

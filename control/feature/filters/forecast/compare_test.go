@@ -39,8 +39,8 @@ func recorded(t testing.TB) []forecast.Sample {
 	var records [][]byte
 	for i := range 10 {
 		v := abi.Visit{
-			Facts:    abi.FactPlatforms | abi.FactCountry | abi.FactUserAgent | abi.FactIP | abi.FactHost | abi.FactPath,
-			Platform: 2, Country: [2]byte{'C', 'N'}, IP: [16]byte{15: 77}, Host: []byte("s.example"), Path: []byte("/a"),
+			Facts: abi.AllFacts &^ abi.FactClock, Host: []byte("s.example"), Path: []byte("/a"),
+			Platform: 2, Country: [2]byte{'C', 'N'}, IP: [16]byte{15: 77},
 			UserAgent: fmt.Append(nil, "agent ", i, strings.Repeat(" "+weChat+strings.Repeat("\xff", 500), i%2)),
 		}
 		var buf [abi.BufferSize]byte
@@ -92,7 +92,8 @@ func TestForecast(t *testing.T) {
 		t.Fatalf("examples %+v", f.Examples)
 	}
 	for _, e := range f.Examples {
-		if e.Platform != "platform 2" || e.Country != "CN" || e.After != "deny" || len(e.UserAgent) > 3*256 || !strings.HasPrefix(e.UserAgent, "agent") {
+		if e.Platform != "platform 2" || e.Country != "CN" || e.After != "deny" ||
+			len(e.UserAgent) > 3*256 || !strings.HasPrefix(e.UserAgent, "agent") {
 			t.Errorf("example %+v", e)
 		}
 	}
@@ -135,7 +136,8 @@ func TestCompareSaysWho(t *testing.T) {
 	visits := []abi.Visit{on(0, 2), on(1, 2), on(1, 3), on(4, 3), {}, on(0, 3)}
 	deny := forecast.Decision{Action: abi.Deny}
 	after := []forecast.Decision{deny, deny, deny, deny, deny, {Action: abi.Allow}}
-	f := forecast.Compare(visits, make([]forecast.Decision, len(visits)), after, 0, func(n uint8) string { return ids[n] })
+	before := make([]forecast.Decision, len(visits))
+	f := forecast.Compare(visits, before, after, 0, func(n uint8) string { return ids[n] })
 	if got, want := fmt.Sprint(f.Affected), "[{wechat pass deny 2} { pass deny 1} {ios pass deny 1}]"; got != want {
 		t.Errorf("affected are %s, want %s", got, want)
 	}
@@ -145,7 +147,8 @@ func TestCompareShowsRoutes(t *testing.T) {
 	before := []forecast.Decision{{Action: abi.Route, URL: "https://a.example/"}, {Action: abi.Pass}}
 	after := []forecast.Decision{{Action: abi.Route, URL: "https://b.example/"}, {Action: abi.Pass, Failed: true}}
 	f := forecast.Compare(make([]abi.Visit, 2), before, after, 0, name)
-	if f.Changed != 2 || f.FromTo["route→route"] != 1 || f.FromTo["pass→broken (pass)"] != 1 || f.Examples[0].After != "route to https://b.example/" {
+	if f.Changed != 2 || f.FromTo["route→route"] != 1 || f.FromTo["pass→broken (pass)"] != 1 ||
+		f.Examples[0].After != "route to https://b.example/" {
 		t.Errorf("%+v", f)
 	}
 }

@@ -25,7 +25,9 @@ type lineRequests struct {
 }
 
 func newLineRequests(replay *Replay, manifests []abi.Manifest) *lineRequests {
-	l := &lineRequests{Replay: replay, open: model.PlainLink(link.StateActive), closed: model.PlainLink(link.StatePaused)}
+	l := &lineRequests{
+		Replay: replay, open: model.PlainLink(link.StateActive), closed: model.PlainLink(link.StatePaused),
+	}
 	for _, manifest := range manifests {
 		l.needs |= manifest.Facts()
 		if manifest.Name == "" { // A module without a manifest gets these.
@@ -50,7 +52,8 @@ func (l *lineRequests) of(line *accesslog.Line) *model.Request {
 	request := &l.request
 	request.Method, request.Target, request.Address, request.Time = line.Method, line.Target, line.Address, line.Time
 	request.Headers = append(request.Headers[:0],
-		model.Header{Name: nameOfUserAgent, Value: line.UserAgent}, model.Header{Name: nameOfReferrer, Value: line.Referrer})
+		model.Header{Name: nameOfUserAgent, Value: line.UserAgent},
+		model.Header{Name: nameOfReferrer, Value: line.Referrer})
 	l.setHost(line)
 	if l.needs&(abi.FactCountry|abi.FactASN) != 0 {
 		found := l.Countries.Lookup(line.Address.As16())

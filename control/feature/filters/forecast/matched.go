@@ -83,9 +83,9 @@ func rulesOf(set *vetting.RuleSet, d Decision) (rules []int) {
 
 // requestsOf returns a visit to a plain link by each of some known browsers, apps and crawlers.
 func requestsOf(agents []samples.Agent) (requests []*model.Request) {
-	plain := model.PlainLink(link.StateActive)
+	toPlainLink := model.Request{Link: model.PlainLink(link.StateActive), Time: time.Unix(0, 0)}
 	for _, agent := range agents {
-		described := &Description{Request: model.Request{Link: plain, Time: time.Unix(0, 0)}, UserAgent: agent.UserAgent}
+		described := &Description{Request: toPlainLink, UserAgent: agent.UserAgent}
 		requests = append(requests, described.ToRequest())
 	}
 	return requests

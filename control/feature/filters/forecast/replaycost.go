@@ -41,7 +41,8 @@ func (r *reservoir) offer(line *accesslog.Line, decidedBy int) {
 	}
 	kept := &r.lines[at]
 	*kept = keptLine{Line: *line, decidedBy: decidedBy}
-	for _, text := range []*[]byte{&kept.Host, &kept.Method, &kept.Target, &kept.Referrer, &kept.UserAgent, &kept.Answer} {
+	borrowed := []*[]byte{&kept.Host, &kept.Method, &kept.Target, &kept.Referrer, &kept.UserAgent, &kept.Answer}
+	for _, text := range borrowed {
 		*text = bytes.Clone(*text)
 	}
 }

@@ -159,7 +159,8 @@ func (t *tally) report(platforms *visit.Catalog) *Report {
 	}
 	report := t.Report
 	for what, lines := range t.byAnswer {
-		report.ByAnswer = append(report.ByAnswer, ChangeCount{what.before.String() + "→" + what.after.String(), lines})
+		name := what.before.String() + "→" + what.after.String()
+		report.ByAnswer = append(report.ByAnswer, ChangeCount{name, lines})
 	}
 	for number, lines := range t.byApp {
 		if lines > 0 {

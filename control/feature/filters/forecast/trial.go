@@ -115,7 +115,8 @@ func cookieHeader(cookies map[string]string) string {
 	return strings.Join(pairs, "; ")
 }
 
-// amend takes from the facts what the request has only in order to be one. A slug that is described beside a path holds.
+// amend takes from the facts what the request has only in order to be one. A slug that is described beside a path
+// holds.
 func (d *Description) amend(facts *abi.Visit) {
 	if d.UserAgent == "" && string(facts.UserAgent) == visit.Ordinary {
 		facts.UserAgent = nil

@@ -40,7 +40,8 @@ func isUnusual(ask abi.Ask) bool {
 func AddUsualHeaders(request *model.Request) {
 	for _, header := range usualHeaders(request.Header("User-Agent"), request.Header("Referer") != nil) {
 		if header.value != "" && request.Header(header.name) == nil {
-			request.Headers = append(request.Headers, model.Header{Name: []byte(header.name), Value: []byte(header.value)})
+			added := model.Header{Name: []byte(header.name), Value: []byte(header.value)}
+			request.Headers = append(request.Headers, added)
 		}
 	}
 }

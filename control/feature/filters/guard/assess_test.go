@@ -102,7 +102,8 @@ func (s *shop) addLink(l *link.Link) {
 	if wrong := l.Normalize(link.DestinationPolicy{}); len(wrong) > 0 {
 		s.tb.Fatal(wrong)
 	}
-	s.Do(&statepb.Operation{Operation: &statepb.Operation_CreateLink{CreateLink: &statepb.CreateLink{Link: state.FromLink(l)}}})
+	creation := &statepb.CreateLink{Link: state.FromLink(l)}
+	s.Do(&statepb.Operation{Operation: &statepb.Operation_CreateLink{CreateLink: creation}})
 }
 
 func changeOfLink(change guard.LinkChange) guard.Change {
@@ -145,7 +146,8 @@ func TestAnotherLinkMayCatchTheVisitorsOfADeletedOne(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, 100, 1)
 	s.addLink(&link.Link{Slug: "*", URL: "https://example.org/others"})
-	wantFinding(t, s.assess(changeOfLink(func(*link.Link) *link.Link { return nil })), "divert 100 of 100", "are deleted")
+	deletion := changeOfLink(func(*link.Link) *link.Link { return nil })
+	wantFinding(t, s.assess(deletion), "divert 100 of 100", "are deleted")
 }
 
 // That a link ends is meant, whatever filters read the clock; and it does not hide what they would do later.
@@ -167,7 +169,8 @@ func TestQuietDomainAtALaterTime(t *testing.T) {
 	s := newShop(t, 100, 1)
 	s.AddDomain("quiet.example")
 	otherHour := (time.Now().UTC().Hour() + 12) % 24
-	found := s.assessPush("x", "rules:\n"+deny(fmt.Sprintf(`visit.host == "quiet.example" && visit.hour == %d`, otherHour)))
+	rule := deny(fmt.Sprintf(`visit.host == "quiet.example" && visit.hour == %d`, otherHour))
+	found := s.assessPush("x", "rules:\n"+rule)
 	wantFinding(t, found, "that happens at", "the domain quiet.example")
 }
 

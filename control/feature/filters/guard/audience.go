@@ -136,7 +136,8 @@ func (c *comparison) quietDomains(main audience) (audiences []audience) {
 // sentTo returns some of the visitors, as if they had asked another domain for the same paths.
 func (a audience) sentTo(domain link.Domain) audience {
 	plain := model.PlainLink(link.StateActive)
-	sent := audience{isMadeUp: a.isMadeUp, about: aboutDomain(domain) + ", as if all visits went there"}
+	about := fmt.Sprintf("this is about the domain %s, as if all visits went there", domain)
+	sent := audience{isMadeUp: a.isMadeUp, about: about}
 	for _, i := range spread(len(a.visitors), forecast.LeastPeople) {
 		request := *a.visitors[i].Request
 		request.Host, request.Link = []byte(domain), plain

@@ -38,7 +38,8 @@ const (
 const clockFacts = abi.FactClock | abi.FactMinute
 
 // occasions returns those on which the filters may decide otherwise than at present, each once. Their number must not
-// grow with the product of what filters read, so two are combined only if one filter that the change concerns reads both.
+// grow with the product of what filters read, so two are combined only if one filter that the change concerns reads
+// both.
 func (c *comparison) occasions(audiences []audience) (all []occasion) {
 	running := c.after.filters
 	concerned := running.concernedBy(c.change)

@@ -22,8 +22,8 @@ type RiskyVersionError struct {
 
 func (e *RiskyVersionError) Error() string { return e.Reason }
 
-// CheckVersion returns a RiskyVersionError if a candidate would refuse or divert a large part of the visitors, if it was
-// halted as a canary, or if edges that have visits do not tell. Without enough visits, or without a forecast, known
+// CheckVersion returns a RiskyVersionError if a candidate would refuse or divert a large part of the visitors, if it
+// was halted as a canary, or if edges that have visits do not tell. Without enough visits, or without a forecast, known
 // browsers and apps stand for the visitors. Unlike a finding, this stops scripts too, so what rests only on assumed
 // headers is left to Assess.
 func (a *Assessor) CheckVersion(ctx context.Context, candidate *vetting.Candidate, made *forecast.Forecast) error {

@@ -120,10 +120,9 @@ func (c *cluster) addChainedLinks(domains []string) (links []*link.Link) {
 	for _, domain := range domains {
 		for _, slug := range slugs {
 			path := "/" + strings.ReplaceAll(oneOf(c.random, slugs...), "*", "new")
-			l := &link.Link{
-				Domain: link.Domain(domain), Slug: link.Slug(slug),
-				URL: oneOf(c.random, path, path, path, strings.ToUpper(path), "/also-a", "/b/", "/tea/green", "https://example.org/end"),
-			}
+			other := oneOf(c.random, "/also-a", "/b/", "/tea/green", "https://example.org/end")
+			l := &link.Link{Domain: link.Domain(domain), Slug: link.Slug(slug)}
+			l.URL = oneOf(c.random, path, path, path, strings.ToUpper(path), other, other, other)
 			l.Forward.Path = slug == "tea"
 			if slug == "a" {
 				l.Aliases = []string{"also-a"}

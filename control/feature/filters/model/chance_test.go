@@ -46,7 +46,8 @@ var consequences = []string{
 func someRules(random *rand.Rand, conditions []string) string {
 	rules := "rules:\n"
 	for range 1 + random.IntN(2) {
-		rules += fmt.Sprintf("  - {when: '%s', then: %s}\n", oneOf(random, conditions...), oneOf(random, consequences...))
+		when, then := oneOf(random, conditions...), oneOf(random, consequences...)
+		rules += fmt.Sprintf("  - {when: '%s', then: %s}\n", when, then)
 	}
 	return rules
 }
@@ -58,14 +59,17 @@ func (c *cluster) fill(origin, edge string) {
 	rules := func() string { return someRules(c.random, append(listConditions, conditions...)) }
 	c.push("first", rules(), true, nil)
 	c.push("first", rules(), true, &statepb.Trial{Share: state.FullShare / 2})
-	c.push("everywhere", "paths: all\n"+rules()+"  - {when: 'link.missing && visit.slug == \"c\"', then: deny}\n", true, nil)
+	const ofMissing = `  - {when: 'link.missing && visit.slug == "c"', then: deny}`
+	c.push("everywhere", "paths: all\n"+rules()+ofMissing, true, nil)
 	c.push("of-domains", rules(), false, nil)
 	c.push("of-links", rules(), false, nil)
 	c.push("of-links", rules(), false, &statepb.Trial{Edges: []string{edge}})
 	c.push("new", rules(), false, &statepb.Trial{Share: state.FullShare / 3})
 
 	bound := []*feedpb.FilterBinding{{Name: "of-domains"}}
-	c.putDomain(&statepb.Domain{Name: domains[1], FoldCase: true, Filters: bound, NotFoundUrl: "https://example.org/lost"})
+	c.putDomain(&statepb.Domain{
+		Name: domains[1], FoldCase: true, Filters: bound, NotFoundUrl: "https://example.org/lost",
+	})
 	c.putDomain(&statepb.Domain{Name: domains[2], Origin: &feedpb.Origin{Url: origin}, Filters: bound})
 	c.putDomain(&statepb.Domain{Name: domains[3], Origin: &feedpb.Origin{Url: origin, ShortLinkHabits: true}})
 	for _, domain := range domains {
@@ -130,7 +134,8 @@ var traits = []func(*link.Link){
 // someRequest returns a request over HTTP.
 func someRequest(random *rand.Rand) *model.Request {
 	slug := strings.ReplaceAll(oneOf(random, slugs...), "*", "new")
-	slug = oneOf(random, slug, slug, slug, slug, slug, "also-"+slug, strings.ToUpper(slug), oneOf(random, "", ".env", "none"))
+	vacant := oneOf(random, "", ".env", "none")
+	slug = oneOf(random, slug, slug, slug, slug, slug, "also-"+slug, strings.ToUpper(slug), vacant)
 	target := "/" + strings.ReplaceAll(slug, "春", "%E6%98%A5")
 	if !strings.Contains(target, "?") {
 		target += oneOf(random, endings...)

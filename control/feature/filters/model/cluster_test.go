@@ -39,7 +39,8 @@ func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.Int
 // try proposes an operation, and reports whether the state has accepted it.
 func (c *cluster) try(operation *statepb.Operation) bool {
 	c.t.Helper()
-	result, err := c.Propose(c.t.Context(), &statepb.Command{Actor: "system", Operations: []*statepb.Operation{operation}})
+	command := &statepb.Command{Actor: "system", Operations: []*statepb.Operation{operation}}
+	result, err := c.Propose(c.t.Context(), command)
 	check(c.t, err)
 	return state.Refused(result.GetOutcomes()[0]) == nil
 }

@@ -19,13 +19,16 @@ func TestBoundFiltersAreLoadedWhenAVisitNeedsThem(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0)
 	c.push("closed", "rules: [{name: everybody, when: 'true', then: deny}]", false, nil)
-	c.tryLink(&link.Link{Domain: statetest.Domain, Slug: "a", URL: "https://example.org/", Filters: []link.Binding{{Filter: "closed"}}})
+	c.tryLink(&link.Link{
+		Domain: statetest.Domain, Slug: "a", URL: "https://example.org/", Filters: []link.Binding{{Filter: "closed"}},
+	})
 	edge := c.model()
 	if running := edge.Running(); len(running) != 1 {
 		t.Errorf("before a visit, %+v run", running)
 	}
 	result := answer(t, edge, visitTo("/a"))
-	if got := fmt.Sprintln(result.Outcome, result.Verdict.Filter, result.Verdict.RuleName); got != "refused closed everybody\n" {
+	got := fmt.Sprintln(result.Outcome, result.Verdict.Filter, result.Verdict.RuleName)
+	if got != "refused closed everybody\n" {
 		t.Errorf("the first visit: %s", got)
 	}
 }
@@ -40,7 +43,8 @@ func TestRejectedRouteBreaksItsFilter(t *testing.T) {
 	edge := c.model()
 	for range 100 {
 		for target, want := range map[string]string{"/a?x": "circle", "/a": ""} {
-			if result := answer(t, edge, visitTo(target)); result.Broken != want || result.Location != "https://example.org/" {
+			result := answer(t, edge, visitTo(target))
+			if result.Broken != want || result.Location != "https://example.org/" {
 				t.Fatalf("%s: %+v", target, result)
 			}
 		}
@@ -65,7 +69,9 @@ func TestLinksMayKeepAnotherTimeThanRules(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0)
 	now := time.Now()
-	c.tryLink(&link.Link{Domain: statetest.Domain, Slug: "a", URL: "https://example.org/", NotAfter: new(now.Add(time.Hour))})
+	c.tryLink(&link.Link{
+		Domain: statetest.Domain, Slug: "a", URL: "https://example.org/", NotAfter: new(now.Add(time.Hour)),
+	})
 	edge, request := c.model(), visitTo("/a")
 	request.Time = now.Add(2 * time.Hour)
 	if result := answer(t, edge, request); result.Outcome != model.Expired {

@@ -51,8 +51,8 @@ func TestClusterModelAnswersAsAnEdgeDoes(t *testing.T) {
 		})
 	}
 	for _, outcome := range []model.Outcome{
-		"redirected", "previewed", model.Guided, model.Refused, model.NotFound, model.Root, model.Reserved, model.Passed,
-		model.BadRequest, model.Paused, model.Banned, model.Expired, model.Countdown, model.Blocked,
+		"redirected", "previewed", model.Guided, model.Refused, model.NotFound, model.Root, model.Reserved,
+		model.Passed, model.BadRequest, model.Paused, model.Banned, model.Expired, model.Countdown, model.Blocked,
 	} {
 		if seen[outcome] == 0 {
 			t.Errorf("no visit has ended as %s; they ended as %v", outcome, seen)
@@ -69,7 +69,8 @@ func compareWithRealEdge(c *cluster, requests int) (outcomes []model.Outcome) {
 		request.SetHeader("Referer", fmt.Sprint("https://from.example/", i))
 		request.SetHeader("X-Forwarded-For", request.Address.String())
 		request.IsMissing = isMissing(string(request.Target)) && string(request.Method) != http.MethodPost
-		described = append(described, fmt.Sprintf("%s %s%s %s", request.Method, request.Host, request.Target, request.Headers))
+		described = append(described,
+			fmt.Sprintf("%s %s%s %s", request.Method, request.Host, request.Target, request.Headers))
 
 		result := answer(t, modelled, request)
 		outcomes = append(outcomes, result.Outcome)
@@ -102,7 +103,8 @@ type realEdge struct {
 func startEdge(c *cluster) *realEdge {
 	t := c.t
 	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
-	e := &realEdge{t: t, client: &http.Transport{DisableCompression: true}, log: filepath.Join(t.TempDir(), "access.log")}
+	log := filepath.Join(t.TempDir(), "access.log")
+	e := &realEdge{t: t, client: &http.Transport{DisableCompression: true}, log: log}
 	var err error
 	e.server, err = edge.Open(edge.Config{
 		Dir: t.TempDir(), ID: edgeID, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Upstream: []string{serveFeed(c)},

@@ -62,7 +62,8 @@ func (r *Request) SetHeader(name, value string) {
 // assumedDestination is under a name that is reserved, so that no rule or block list is about it.
 const assumedDestination = "https://destination.invalid/"
 
-// AssumedLink returns a link with some fields, which needs no kind, status or destination. Its state is active by default.
+// AssumedLink returns a link with some fields, which needs no kind, status or destination. Its state is active by
+// default.
 func AssumedLink(fields link.RecordFields) (link.Record, error) {
 	fields.Kind, fields.Status, fields.Destination = link.KindRedirect, 302, assumedDestination
 	fields.State = cmp.Or(fields.State, link.StateActive)

@@ -42,8 +42,8 @@ type Result struct {
 	// Link is the key of the link that the visit has found; it is zero if there is none.
 	Link link.Key
 
-	// Verdict is that of the last filter that has seen the visit, which is the deciding one unless it passes. It is zero
-	// if none has.
+	// Verdict is that of the last filter that has seen the visit, which is the deciding one unless it passes. It is
+	// zero if none has.
 	Verdict Verdict
 	// Broken names the first filter that has failed on the way, whatever its fail mode.
 	Broken string

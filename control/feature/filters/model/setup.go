@@ -30,8 +30,8 @@ type Setup struct {
 type Domain struct {
 	Name     string
 	TimeZone string // empty: UTC
-	// IsShort says that it is known to have no origin, so that it has the habits of short links, and no filter may route to
-	// it. Otherwise its paths mean what they say.
+	// IsShort says that it is known to have no origin, so that it has the habits of short links, and no filter may
+	// route to it. Otherwise its paths mean what they say.
 	IsShort bool
 }
 

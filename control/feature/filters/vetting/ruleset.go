@@ -62,7 +62,8 @@ func (s *RuleSet) Test(ctx context.Context) ([]rules.Failure, error) {
 	if err != nil {
 		return nil, &Mistake{"the rule set's tests cannot be run", err}
 	}
-	failures, err := s.RuleSet.Test(ctx, s.Module, s.platforms, func(_ string, v *abi.Visit) { classify(classifier, v) })
+	asOnEdges := func(_ string, v *abi.Visit) { classify(classifier, v) }
+	failures, err := s.RuleSet.Test(ctx, s.Module, s.platforms, asOnEdges)
 	if err != nil {
 		return nil, &Mistake{"the rule set's tests cannot be run", err}
 	}

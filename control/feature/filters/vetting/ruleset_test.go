@@ -50,7 +50,8 @@ func TestMistakes(t *testing.T) {
 	} {
 		_, err := vetting.Compile([]byte(source), facts.Shipped())
 		var mistake *vetting.Mistake
-		if !errors.As(err, &mistake) || mistake.What != want || len(rules.Errors(err)) != 1 || rules.Errors(err)[0].Line != 2 {
+		if !errors.As(err, &mistake) || mistake.What != want ||
+			len(rules.Errors(err)) != 1 || rules.Errors(err)[0].Line != 2 {
 			t.Errorf("%q: got %v", source, err)
 		}
 	}
