@@ -9,7 +9,7 @@
 	import Note from '../../parts/Note.svelte';
 	import State from '../../parts/State.svelte';
 	import { moment, number } from '../../text/format';
-	import { alarms, rate, sorted, stateOf, type Edge } from './alarms';
+	import { alarms, conditionOf, rate, sorted, stateOf, type Edge } from './alarms';
 	import { measured } from './measured';
 	import { resultsWords as hintWords } from '../../subjects/results/words';
 	import { fleetWords as w } from './words';
@@ -225,7 +225,7 @@
 						<td><strong>{node.id}</strong></td>
 						<td>
 							<State kind={node.healthy ? 'live' : node.catching_up ? 'soon' : 'broken'}>
-								{node.healthy ? w().well : node.catching_up ? w().catchingUp : w().away}
+								{conditionOf(node)}
 							</State>
 						</td>
 						<td class="wide soft">{node.leader ? w().leader : node.voter ? w().voter : w().standby}</td>

@@ -22,6 +22,20 @@ const broken = (edge: Edge): boolean =>
 export const stateOf = (edge: Edge): 'live' | 'soon' | 'broken' =>
 	broken(edge) ? 'broken' : edge.stale ? 'soon' : 'live';
 
+const isSilent = (node: Node): boolean => node.state === 'Unreachable';
+
+/** A node's condition in words. One with a slow disk or a wrong state is unhealthy, although it responds. */
+export function conditionOf(node: Node): string {
+	const w = fleetWords();
+	if (node.healthy) {
+		return w.well;
+	}
+	if (node.catching_up) {
+		return w.catchingUp;
+	}
+	return isSilent(node) ? w.away : w.unhealthy;
+}
+
 /** Unhealthy edges first, then by name. */
 export function sorted(edges: Edge[]): Edge[] {
 	const order = { broken: 0, soon: 1, live: 2 };
@@ -49,7 +63,8 @@ export function alarms(
 			});
 		}
 	}
-	if (edges && !edges.length) {
+	// The edges of a node that does not respond are not listed, but may be connected.
+	if (edges && !edges.length && !cluster?.nodes?.some(isSilent)) {
 		found.push({ bad: true, title: w.noEdges, way: w.noEdgesDo });
 	}
 	for (const edge of gone) {
