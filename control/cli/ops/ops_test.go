@@ -87,6 +87,7 @@ func TestClusterAlertsFire(t *testing.T) {
 		`suodi_cluster_time_seconds`:                                     {"1+60x4500", "7200+60x4500"},
 		`suodi_edge_table_whole`:                                         {"1x4500", "0x4500"},
 		`suodi_edge_table_saved`:                                         {"1x4500", "0x4500"},
+		`suodi_edge_disk_hung_seconds`:                                   {"0x4500", "60x4500"},
 		`suodi_edge_visits_total{answer="redirected"}`:                   {"0+600x4500", "0+600x4500"},
 		`suodi_edge_visits_total{answer="not_found"}`:                    {"0+60x4500", "0x4500"},
 		`suodi_edge_visits_total{answer="incomplete_table"}`:             {"0x4500", "0+6x4500"},
