@@ -65,14 +65,17 @@ func (s *Server) newSupply() *supply.Supply {
 func (s *Server) newOrigins() *site.Proxy {
 	config := s.siteConfig
 	config.Private = s.config.PrivateOrigins
-	config.Cluster = func() string {
-		cluster, _ := s.table.Held()
-		return cluster
-	}
+	config.Cluster = s.heldCluster
 	config.MaxOpen = cmp.Or(config.MaxOpen, maxConnections()/2) // each needs a descriptor beside its visitor's
 	config.Report = s.notePassed
 	config.Logger = s.loggerOf("site")
 	return site.New(config)
+}
+
+// heldCluster returns the id of the cluster whose links the edge holds.
+func (s *Server) heldCluster() string {
+	cluster, _ := s.table.Held()
+	return cluster
 }
 
 // tlsPort returns the port for visitors over TLS; it is empty while the edge does not listen there.

@@ -26,6 +26,11 @@ func (s *Server) openClicks() (err error) {
 	if err != nil {
 		return err
 	}
+	if s.config.SharedMemory != "" {
+		if err := s.sales.UseSharedMemory(s.config.SharedMemory, s.heldCluster); err != nil {
+			logger.Warn("cannot take over sales from shared memory", "error", err)
+		}
+	}
 	dir := filepath.Join(s.config.Dir, "clicks")
 	if s.config.ClicksOff && !clicks.HasLeftovers(dir) {
 		return nil

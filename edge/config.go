@@ -99,8 +99,8 @@ type Config struct {
 	ClicksOff  bool
 	ClickBytes int64
 	Uncounted  []netip.Prefix
-	// SharedMemory is a folder in memory that outlives the process, where visits write their clicks. Empty: a killed
-	// process loses those of its last fifth of a second.
+	// SharedMemory is a folder in memory that outlives the process, where clicks and sales wait for the disk. Empty: a
+	// killed process loses the clicks of its last fifth of a second, and what has waited for a hung disk.
 	SharedMemory string
 
 	ReadTimeout  time.Duration // for a whole request; default 10 s

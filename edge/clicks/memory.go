@@ -2,14 +2,12 @@ package clicks
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"suodi/edge/sharedmemory"
 )
 
 // Names in shared memory, specified in the package comment. Changing this breaks compatibility.
@@ -21,8 +19,6 @@ const (
 // orphanGrace is how long a folder in shared memory outlives its spool. A process in another container may share the
 // memory without seeing the spool, and must leave its owner the time to start again.
 const orphanGrace = 10 * time.Minute
-
-var errForeign = errors.New("it is not a folder of this user")
 
 // memoryFolder holds the segments of one spool in shared memory. The holder of its lock uses it.
 type memoryFolder struct {
@@ -55,29 +51,13 @@ func createMemoryFolder(sharedMemory, spoolDir string) (*memoryFolder, error) {
 	return folder, nil
 }
 
-// lockMemoryFolder takes a folder that no process uses. Everybody can write to shared memory, so only the user's own
-// folders are believed.
+// lockMemoryFolder takes a folder that no process uses.
 func lockMemoryFolder(path string) (*memoryFolder, error) {
-	lock, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
+	lock, err := sharedmemory.Lock(path)
 	if err != nil {
 		return nil, err
 	}
-	info, err := lock.Stat()
-	if err == nil && !isOwn(info) {
-		err = errForeign
-	}
-	if err == nil {
-		err = unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB)
-	}
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), lock.Close())
-	}
 	return &memoryFolder{path: path, lock: lock}, nil
-}
-
-func isOwn(info fs.FileInfo) bool {
-	stat, ok := info.Sys().(*syscall.Stat_t)
-	return ok && int(stat.Uid) == os.Geteuid()
 }
 
 // remove removes the folder with all that it holds.

@@ -3,6 +3,7 @@ package sales
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"sync"
 
@@ -15,13 +16,14 @@ const maxBacklog = 16 << 20
 // backlog holds sales in memory while the disk hangs. They are sent from there, and stay until the disk has them, so
 // that a restored control plane gets them again.
 type backlog struct {
-	mu    sync.Mutex
-	sales [][]byte // encoded
-	size  int      // of all
-	sent  int      // how many of the first ones the control plane has
+	mu     sync.Mutex
+	sales  [][]byte // encoded
+	size   int      // of all
+	sent   int      // how many of the first ones the control plane has
+	mirror mirror
 }
 
-func (b *backlog) add(sale []byte) error {
+func (b *backlog) add(sale []byte, logger *slog.Logger) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.size+len(sale) > maxBacklog {
@@ -29,6 +31,9 @@ func (b *backlog) add(sale []byte) error {
 	}
 	b.sales = append(b.sales, sale)
 	b.size += len(sale)
+	if err := b.mirror.add(sale); err != nil {
+		logger.Warn("cannot keep a sale in shared memory, a kill would lose it", "error", err)
+	}
 	return nil
 }
 
@@ -52,6 +57,9 @@ func (b *backlog) drop(count int) {
 		b.size -= len(sale)
 	}
 	b.sales, b.sent = slices.Delete(b.sales, 0, count), max(b.sent-count, 0)
+	if len(b.sales) == 0 {
+		b.mirror.clear()
+	}
 }
 
 // clearBacklog writes the backlog to the disk or, if that fails, sends it. One goroutine calls it.

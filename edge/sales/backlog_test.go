@@ -2,7 +2,6 @@ package sales_test
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -35,10 +34,40 @@ func TestSalesAreSentWhileTheDiskHangs(t *testing.T) {
 	if got := <-arrived; got != 3 {
 		t.Errorf("%d sales arrive, want 3", got)
 	}
+	thaw(t, dir)
+}
 
+func TestSalesOutliveAKillWhileTheDiskHangs(t *testing.T) {
+	t.Parallel()
+	dir, memory := t.TempDir(), t.TempDir()
+	check(t, syscall.Mkfifo(filepath.Join(dir, "new"), 0o600))
+	start := func(dir, cluster string) (*sales.Queue, *book) {
+		q, b, _ := openQueue(t, dir)
+		check(t, q.UseSharedMemory(memory, func() string { return cluster }))
+		return q, b
+	}
+	killed, _ := start(dir, "ours")
+	for n := range 3 {
+		check(t, killed.Add(order(n)))
+	}
+	check(t, killed.Abandon())
+	thaw(t, dir)
+	for _, next := range []struct {
+		cluster string
+		want    int
+	}{{"theirs", 0}, {"ours", 3}, {"ours", 0}} {
+		q, b := start(t.TempDir(), next.cluster)
+		check(t, q.Send(t.Context()))
+		if len(b.orders) != next.want {
+			t.Errorf("the cluster %q gets %v, want %d orders", next.cluster, b.orders, next.want)
+		}
+	}
+}
+
+// thaw lets the opening of a pipe end.
+func thaw(t *testing.T, dir string) {
+	t.Helper()
 	pipe, err := os.Open(filepath.Join(dir, "new"))
 	check(t, err)
-	defer func() { check(t, pipe.Close()) }()
-	_, err = io.ReadFull(pipe, make([]byte, 1))
-	check(t, err)
+	check(t, pipe.Close())
 }

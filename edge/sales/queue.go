@@ -79,7 +79,7 @@ func (q *Queue) Add(sale *feedpb.Sale) error {
 	}
 	err = q.visitGuard.Do(func() error { return q.write(encoded) })
 	if errors.Is(err, stall.ErrStalled) {
-		return q.backlog.add(encoded)
+		return q.backlog.add(encoded, q.logger)
 	}
 	return err
 }
@@ -118,7 +118,7 @@ func (q *Queue) Run(ctx context.Context) {
 	q.repeat(ctx, q.send)
 	running.Wait()
 	if err := q.clearBacklog(ctx); err != nil {
-		q.logger.Error("sales that are only in memory are lost", "error", err)
+		q.logger.Error("some sales are only in memory, and are lost unless that is shared", "error", err)
 	}
 	q.rotate()
 }
