@@ -5,7 +5,8 @@
 // kills, freezes and restarts processes, partitions and slows the network, fills disks, takes
 // them away or makes them read-only, leaves nodes without file descriptors, corrupts files,
 // skews clocks, restores backups, has edges taken over and crashes programs at failpoints. Long runs
-// also make disks hang, empty the backup store, and keep nodes and edges down.
+// also make the disks of nodes and edges hang, slow the leader's, damage a follower's log, empty the
+// backup store, and keep nodes and edges down.
 //
 // The invariants:
 //
@@ -19,6 +20,9 @@
 //     plane says.
 //   - No click and no order counts twice, and no accepted order is lost.
 //   - Once a fault has ended, writes are accepted again.
+//   - While an edge's disk hangs, no visit fails or takes a second.
+//   - While the leader's disk is slow, no change fails after the first 20 s.
+//   - No node or edge believes a damaged log.
 //   - One wrong clock opens no link and closes none.
 //   - Whenever changes or visits have failed for 15 s, the culprit is not ready, `suodi cluster
 //     status` names it, and the expression of an alert holds for it.

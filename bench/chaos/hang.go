@@ -85,7 +85,7 @@ func (d *loopDisk) freeze() (thaw func() error, err error) {
 	return thaw, nil
 }
 
-// onLoopDisk runs a control node with its data on a loop disk while do runs, and then on its usual one again.
+// onLoopDisk runs a process with its data on a loop disk while do runs, and then on its usual one again.
 func (k *kit) onLoopDisk(ctx context.Context, p *process, do func(*loopDisk) error) (err error) {
 	disk, err := newLoopDisk(ctx, p.dir+"-loop")
 	if err != nil {

@@ -40,6 +40,15 @@ var longFaults = []fault{
 	{"hung disk of a follower", func(ctx context.Context, k *kit, r *rand.Rand) error {
 		return k.hangDisk(ctx, r, false)
 	}},
+	{"hung disk of an edge", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.hangEdgeDisk(ctx, one(k.edges, r))
+	}},
+	{"slow disk of the leader", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.slowLeader(ctx, one(k.nodes, r))
+	}},
+	{"damaged log of a follower", func(ctx context.Context, k *kit, r *rand.Rand) error {
+		return k.damageLog(ctx, r)
+	}},
 	{"emptied backup store", func(ctx context.Context, k *kit, r *rand.Rand) error {
 		return k.emptyStore(ctx, k.nodes[r.IntN(2)]) // the third one's disk is too small to try a backup on
 	}},

@@ -16,7 +16,7 @@ var ErrViolated = errors.New("invariants were violated")
 // properties are the invariants in the order of the summary.
 var properties = []string{
 	propLinear, propOrder, propSame, propTravel, propHashes, propEnd, propEdges, propVisits, propClicks, propOrders, propRecovers,
-	propClock, propTold,
+	propClock, propTold, propNoWait, propSlowLeader, propDamage,
 }
 
 // Summary is the result of a run.
