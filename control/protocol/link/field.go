@@ -39,8 +39,12 @@ const (
 //  2. add a line to the message Link in control/state/statepb/state.proto, and run
 //     `make generate`;
 //  3. store, load and compare it in control/state/linkfields.go;
-//  4. only if edges need it, add a section to the record, in record.go;
-//  5. document it in control/manual/links.md.
+//  4. only if edges need it, add it to RecordFields in recordfields.go, and a section to the record in
+//     record.go;
+//  5. unless it is plain text, give it an option in control/cli/links/fields.go, and its type, if no
+//     field has that yet, a line in control/api/optional.go;
+//  6. translate its messages in control/api/chinese/phrases.tsv, and document it in
+//     control/manual/links.md.
 //
 // The API, bulk edits, templates, imports and exports, the command line, history, the console
 // and the check of the cluster version read this table. Fields other than plain text must be added
