@@ -303,3 +303,6 @@ func (s *Server) WriteOtherFiles() error {
 
 // UsesIOUring reports whether the edge serves connections over io_uring.
 func (s *Server) UsesIOUring() bool { return s.ring.loops != nil }
+
+// AwaitFilters returns when the filters that the edge has received are in force.
+func (s *Server) AwaitFilters() { s.replica.AwaitFilters() }

@@ -101,6 +101,9 @@ func (v *visit) explainFacts() {
 		"user_agent":      string(facts.UserAgent),
 		"requested_with":  string(facts.RequestedWith),
 	}
+	for _, asked := range abi.AskedFacts() {
+		e.Facts[asked.Name] = asked.Value(facts)
+	}
 	if facts.Facts&abi.FactHash != 0 {
 		e.Facts["hash"] = strconv.FormatUint(facts.Hash, 16)
 	}

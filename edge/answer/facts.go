@@ -19,10 +19,23 @@ func (v *visit) gatherFacts() flow {
 	return proceed
 }
 
+var schemeHTTP, schemeHTTPS = []byte("http"), []byte("https")
+
+// gatherAsked fills in abi.AskedFacts. Every visit passes here, so it must stay cheap.
+func (v *visit) gatherAsked() {
+	facts := &v.slot.Visit.Asked
+	facts.Method = v.request.Method
+	facts.Scheme = schemeHTTP
+	if v.isEncrypted() {
+		facts.Scheme = schemeHTTPS
+	}
+}
+
 // gather fills in some facts.
 func (v *visit) gather(need abi.Facts) {
 	facts := &v.slot.Visit
 	v.config.Classifier.Classify(&v.headers.evidence, need, facts)
+	v.gatherAsked()
 	hasSets := v.record.HasSets()
 	if hasSets && v.saysIPad() && v.mayBeIPad() {
 		v.recognizeIPad()

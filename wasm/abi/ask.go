@@ -16,6 +16,7 @@ import (
 //	cookie variant                  a cookie
 //	value utm_source                a parameter of the query, percent-decoded
 //	path                            the path, percent-decoded
+//	method                          an AskedFact
 //	referrer_host in competitors    whether one of these or another text is on a list
 //	ip in datacentres               the same for the visitor's address and a list of networks
 type Ask struct {
@@ -23,7 +24,8 @@ type Ask struct {
 	Name string // of the header, cookie or parameter
 	List string // "": the text itself is asked for
 	*source
-	list unique.Handle[string] // List; comparing handles takes no time
+	asked *AskedFact            // nil: it is something else
+	list  unique.Handle[string] // List; comparing handles takes no time
 }
 
 // Limits on what a filter asks.
@@ -68,6 +70,10 @@ func ParseAsk(text string) (a Ask, err error) {
 		a.Name = words[1]
 	}
 	a.source, a.list = sources[a.From], unique.Make(a.List)
+	a.asked = AskedFactNamed(a.From)
+	if a.asked != nil {
+		a.source = &source{}
+	}
 	switch lower := strings.ToLower(a.Name); {
 	case a.source == nil || len(words) > 2 || named != (a.Name != "") || len(words) == 2 && !named || a.List != "" && !ValidName(a.List):
 		return a, fmt.Errorf("filters cannot ask for %q; write header NAME, cookie NAME, value NAME, or a text and its list, such as \"referrer_host in competitors\"", text)
@@ -158,6 +164,8 @@ func (v *Visit) text(a *Ask, room []byte) (text []byte) {
 	switch {
 	case v.Facts&a.fact != a.fact:
 		return nil
+	case a.asked != nil:
+		text = a.asked.answer(v, room)
 	case a.text != nil:
 		text = a.text(v)
 	case a.From == "value":

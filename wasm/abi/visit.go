@@ -160,6 +160,9 @@ type Visit struct {
 	// BrowserFamily is the same for a browser on every kind of device, unlike Browser.
 	BrowserFamily []byte
 
+	// Asked is what filters get only by asking. It is not encoded, and is read whatever Facts says.
+	Asked AskedValues
+
 	Counts   uint64    // answers to the filter's counts, as the package comment says
 	Patterns []Pattern // of the filter whose template is expanded
 	More     More      // answers what a filter asks beyond these; nil: all such answers are empty

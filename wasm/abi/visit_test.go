@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -124,7 +125,8 @@ func TestEncodeOnlyWhatIsNeeded(t *testing.T) {
 			}
 			whole, a, b := reflect.ValueOf(*full), reflect.ValueOf(got), reflect.ValueOf(none)
 			for f := 1; f < whole.NumField(); f++ { // each field belongs to exactly one fact
-				if name := whole.Type().Field(f).Name; name == "BotReason" || name == "More" || name == "Counts" || name == "Patterns" { // which filters do not get
+				unencoded := []string{"BotReason", "More", "Asked", "Counts", "Patterns"}
+				if slices.Contains(unencoded, whole.Type().Field(f).Name) {
 					continue
 				}
 				with, without := a.Field(f).IsZero(), b.Field(f).IsZero()

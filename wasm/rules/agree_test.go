@@ -175,6 +175,9 @@ func activation(v *abi.Visit) map[string]any {
 	text(abi.FactReferrer, "visit.referrer_host", referrerHost(v.Referrer))
 	text(abi.FactUserAgent, "visit.user_agent", v.UserAgent)
 	text(abi.FactRequestedWith, "visit.requested_with", v.RequestedWith)
+	for _, fact := range abi.AskedFacts() {
+		a["visit."+fact.Name] = fact.Value(v)
+	}
 	return a
 }
 

@@ -109,6 +109,22 @@ func (g *generator) asked(e ast.Expr, ask string) (c code, err error) {
 	return c, nil
 }
 
+// askedFact generates a fact that is not in the visit's head.
+func (g *generator) askedFact(e ast.Expr, f *fact) (value, error) {
+	answer, err := g.asked(e, f.asked().Name)
+	if f.kind == text {
+		return value{kind: text, expr: e, code: answer, given: true, extent: extent{most: abi.MaxAsked}}, err
+	}
+	answer.i32(0xffff) // the offset of its eight bytes
+	answer.op(opI32And)
+	if f.kind == boolean {
+		answer.load(opI32Load8, visitAddress)
+	} else {
+		answer.load(opI64Load, visitAddress)
+	}
+	return value{kind: f.kind, expr: e, code: answer}, err
+}
+
 // inList generates a in lists.name.
 func (g *generator) inList(e, a ast.Expr, name string) (code, error) {
 	source, err := g.asking(a)

@@ -214,7 +214,33 @@ func (r *reader) visitFields(c *Case) map[string]field {
 		add(func(v *abi.Visit) { v.Platforms = abi.Set{} })
 		r.ids(c, "platforms", func(v *abi.Visit, number uint8) { v.Platforms.Add(number) })(n)
 	}
+	for _, f := range askedFacts {
+		fields[f.asked().Name] = func(n *yaml.Node) { add(r.askedFact(n, &f)) }
+	}
 	return fields
+}
+
+// askedFact reads a fact that is not in the visit's head.
+func (r *reader) askedFact(n *yaml.Node, f *fact) setter {
+	asked := f.asked()
+	var number int64
+	switch {
+	case f.kind == text && len(f.words) > 0 && !f.hasOtherWords:
+		word := f.words[max(r.choice(n, asked.Name, f.words...), 0)]
+		return func(v *abi.Visit) { *asked.Text(v) = []byte(word) }
+	case f.kind == text:
+		given := r.text(n, asked.Name, abi.MaxAsked)
+		return func(v *abi.Visit) { *asked.Text(v) = []byte(given) }
+	case f.kind == boolean:
+		if r.boolean(n, asked.Name) {
+			number = 1
+		}
+	case f.numbers.says != "":
+		number = r.integer(n, asked.Name, f.numbers.low, f.numbers.high)
+	default:
+		number = r.integer(n, asked.Name, math.MinInt64, math.MaxInt64)
+	}
+	return func(v *abi.Visit) { *asked.Number(v) = number }
 }
 
 // time reads Unix seconds, or RFC 3339, which gives the minute, hour, weekday and date

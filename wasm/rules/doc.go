@@ -34,23 +34,24 @@
 //
 // # Conditions
 //
-// Conditions are type-checked by cel-go and have CEL's semantics.
+// Conditions are type-checked by cel-go and have CEL's semantics. The facts, with their kinds, are
+// in facttable.go, and Facts returns them. What can be done with one depends on its kind:
 //
-//	visit.platforms, link.allow, link.guard      sets of platforms
-//	    a.intersects(b), a.intersects(["wechat", …]), "wechat" in a, size(a), ==, !=
-//	visit.platform, visit.os                     one platform: ==, !=, in [ids]
-//	visit.device                                 "mobile", "tablet", "desktop", "unknown": same
-//	visit.bot, link.missing                      bool
-//	visit.app_version, os_version, browser_version
-//	                                             == != < <= > >= in, with literals, by as many parts as those have
-//	visit.hour, minute, weekday, date, time, hash, os_major, browser_major
-//	                                             int: == != < <= > >=, in [ints]
-//	visit.country, region, browser, browser_family, language, host, slug, path, query,
-//	visit.referrer, referrer_host, user_agent, requested_with
-//	                                             string: == !=, in [strings],
+//	a set of platforms                           a.intersects(b), a.intersects(["wechat", …]),
+//	                                             "wechat" in a, size(a), ==, !=
+//	a platform, a device                         ==, !=, in [ids]
+//	a version                                    == != < <= > >= in, with literals, by as many parts as those have
+//	an int                                       == != < <= > >=, in [ints]
+//	a string, a country                          == !=, in [strings], in lists.name,
 //	    startsWith, endsWith, contains, size (in code points),
 //	    lowerAscii, matches (a literal in RE2 syntax)
-//	visit.ip                                     inCIDR(visit.ip, "10.0.0.0/8"), inCIDR(visit.ip, ["…", …])
+//	the link's tags                              "spring" in link.tags
+//	an address                                   inCIDR(a, "10.0.0.0/8"), inCIDR(a, ["…", …]), in lists.name
+//
+// Beside the facts there are:
+//
+//	visit.header("name"), visit.cookie("name")   string: the first value of that name
+//	text.decoded()                               string: the path or a value of the query, percent-decoded
 //	hour(visit.time, "Asia/Shanghai"), weekday(…), date(…)
 //	                                             int, in that zone; an error outside the years 2000 to 2099
 //	visit.query.value("name")                    string: the first value of that name, as sent
@@ -66,7 +67,8 @@
 // in an error does not match, and the verdict records that there was one.
 //
 // A fact that is missing in the visit reads as false, zero, "unknown" (device), the empty
-// string or the empty set. All other features of CEL are refused, with their place.
+// string or the empty set, unless it has an abi.AskedFact.Usual.
+// All other features of CEL are refused, with their place.
 //
 // visit.hash is the visit hash without its lowest bit, so that it is never
 // negative and visit.hash % 100 < 5 holds for five visits of a hundred. An IPv4

@@ -97,6 +97,9 @@ func (g *generator) factValue(e ast.Expr) (value, error) {
 	if f == nil {
 		return value{}, g.errorf(e, "unknown name %q", e.AsIdent())
 	}
+	if f.asked() != nil {
+		return g.askedFact(e, f)
+	}
 	if f.name == "visit.bot" && g.crawlerBan != "" {
 		return value{}, g.errorf(e, "%s", g.crawlerBan)
 	}

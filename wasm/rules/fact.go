@@ -2,6 +2,8 @@ package rules
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"suodi/wasm/abi"
 )
@@ -31,6 +33,13 @@ func (k kind) String() string { return kindNames[k] }
 type fact struct {
 	name string // in CEL
 	kind kind
+
+	english, chinese string      // a few words for the console's completion
+	numbers          numberRange // of an integer
+	words            []string    // the values of a text, if they are known
+	hasOtherWords    bool        // those are only the usual ones
+
+	// The rest concerns facts in the visit's head.
 	need abi.Facts
 	off  uint32 // from the visit's start
 	load opcode // for kinds that are read by one load
@@ -52,50 +61,55 @@ func (f *fact) extent() extent {
 	return extent{most: maxFact, fact: f.name}
 }
 
-// facts lists them all.
-var facts = []fact{
-	{name: "visit.platforms", kind: set, need: abi.FactPlatforms, off: abi.OffPlatforms},
-	{name: "visit.platform", kind: platform, need: abi.FactPlatforms, off: abi.OffPlatform, load: opI32Load16},
-	{name: "visit.os", kind: platform, need: abi.FactPlatforms, off: abi.OffOS, load: opI32Load16},
-	{name: "visit.device", kind: device, need: abi.FactPlatforms, off: abi.OffDevice, load: opI32Load8},
-	{name: "visit.bot", kind: boolean, need: abi.FactPlatforms, off: abi.OffBot, load: opI32Load8},
-	{name: "link.allow", kind: set, need: abi.FactLink, off: abi.OffAllow},
-	{name: "link.guard", kind: set, need: abi.FactLink, off: abi.OffGuard},
-	{name: "link.missing", kind: boolean, need: abi.FactLink, off: abi.OffNoLink, load: opI32Load8},
-	{name: "visit.os_major", kind: integer, need: abi.FactVersions, off: abi.OffOSMajor, load: opI64Load16},
-	{name: "visit.browser_major", kind: integer, need: abi.FactVersions, off: abi.OffBrowserMajor, load: opI64Load16},
-	{name: "visit.browser", kind: text, need: abi.FactVersions, off: abi.OffBrowser, load: opI32Load},
-	{name: "visit.country", kind: country, need: abi.FactCountry, off: abi.OffCountry, load: opI32Load16},
-	{name: "visit.region", kind: text, need: abi.FactCountry, off: abi.OffRegion, load: opI32Load},
-	{name: "visit.language", kind: text, need: abi.FactLanguage, off: abi.OffLanguage, load: opI32Load},
-	{name: "visit.hour", kind: integer, need: abi.FactClock, off: abi.OffHour, load: opI64Load8},
-	{name: "visit.weekday", kind: integer, need: abi.FactClock, off: abi.OffWeekday, load: opI64Load8},
-	{name: "visit.date", kind: integer, need: abi.FactClock, off: abi.OffDate, load: opI64Load32},
-	{name: "visit.time", kind: integer, need: abi.FactClock, off: abi.OffTime, load: opI64Load},
-	// One bit less than in the visit, so that it is an int and never negative.
-	{name: "visit.hash", kind: integer, need: abi.FactHash, off: abi.OffHash, load: opI64Load, drop: 1},
-	{name: "visit.ip", kind: address, need: abi.FactIP, off: abi.OffIP},
-	{name: "visit.host", kind: text, need: abi.FactHost, off: abi.OffHost, load: opI32Load},
-	{name: "visit.slug", kind: text, need: abi.FactSlug, off: abi.OffSlug, load: opI32Load},
-	{name: "visit.path", kind: text, need: abi.FactPath, off: abi.OffPath, load: opI32Load, encoded: true},
-	{name: "visit.query", kind: text, need: abi.FactQuery, off: abi.OffQuery, load: opI32Load, encoded: true},
-	{name: "visit.referrer", kind: text, need: abi.FactReferrer, off: abi.OffReferrer, load: opI32Load, encoded: true},
-	{name: "visit.referrer_host", kind: text, need: abi.FactReferrer, off: abi.OffReferrer, load: opI32Load, host: true},
-	{name: "visit.user_agent", kind: text, need: abi.FactUserAgent, off: abi.OffUserAgent, load: opI32Load},
-	{name: "visit.visitor", kind: integer, need: abi.FactVisitor, off: abi.OffVisitor, load: opI64Load, drop: 1},
-	{name: "visit.asn", kind: integer, need: abi.FactASN, off: abi.OffASN, load: opI64Load32},
-	{name: "link.tags", kind: tags, need: abi.FactLabels, off: abi.OffTags, load: opI32Load},
-	{name: "link.campaign", kind: text, need: abi.FactLabels, off: abi.OffCampaign, load: opI32Load},
-	{name: "visit.requested_with", kind: text, need: abi.FactRequestedWith, off: abi.OffRequestedWith, load: opI32Load},
-	{name: "visit.minute", kind: integer, need: abi.FactMinute, off: abi.OffMinute, load: opI64Load8},
-	{name: "visit.browser_family", kind: text, need: abi.FactFullVersions, off: abi.OffBrowserFamily, load: opI32Load},
-	versionFact("visit.app_version", abi.OffAppVersion),
-	versionFact("visit.os_version", abi.OffOSVersion),
-	versionFact("visit.browser_version", abi.OffBrowserVersion),
+// asked returns how the fact is asked for; nil if it is in the visit's head.
+func (f *fact) asked() *abi.AskedFact {
+	return abi.AskedFactNamed(strings.TrimPrefix(f.name, "visit."))
 }
 
-func versionFact(name string, offset uint32) fact {
-	return fact{name: name, kind: text, need: abi.FactFullVersions, off: offset, load: opI32Load, version: true}
+// numberRange is the values of a number, and what warnings say about them.
+type numberRange struct {
+	domain
+	says string // empty: it may have any value
+}
+
+func ranging(low, high int64, says string) numberRange {
+	return numberRange{domain{low: low, high: high}, says}
+}
+
+// rangeOf returns the range of a visit's fact, or of the function with the same name, such as hour.
+func rangeOf(name string) numberRange {
+	if f := factNamed("visit." + name); f != nil {
+		return f.numbers
+	}
+	return numberRange{}
+}
+
+// meantWord says which of the fact's words were meant by one that no visit has; it is empty if a visit may have it.
+func (f *fact) meantWord(word string) string {
+	isSame := func(known string) bool { return strings.EqualFold(known, word) }
+	i := slices.IndexFunc(f.words, isSame)
+	switch {
+	case len(f.words) == 0, slices.Contains(f.words, word), i < 0 && f.hasOtherWords:
+		return ""
+	case i >= 0:
+		return strconv.Quote(f.words[i])
+	}
+	return `"` + strings.Join(f.words, `", "`) + `"`
+}
+
+// Fact describes a fact of the language, for editors.
+type Fact struct {
+	Name             string // such as visit.path
+	English, Chinese string // a few words about it
+}
+
+// Facts returns all facts that conditions may test.
+func Facts() []Fact {
+	all := make([]Fact, len(facts))
+	for i, f := range facts {
+		all[i] = Fact{Name: f.name, English: f.english, Chinese: f.chinese}
+	}
+	return all
 }
 
 // app is what visit.platform reads in rules that may not test for bots: the most specific

@@ -114,7 +114,6 @@ var instead = map[string]string{
 	"referer":    "write visit.referrer",
 	"ua":         "write visit.user_agent",
 	"cookies":    `write visit.cookie("name")`,
-	"method":     "every visit is a GET or a HEAD",
 	"url":        "its parts are visit.host, visit.path and visit.query",
 	"system":     "write visit.os",
 	"app":        "write visit.platform",
@@ -139,7 +138,7 @@ var instead = map[string]string{
 	"zone":       `times are in the domain's zone; write hour(visit.time, "Asia/Shanghai") for another zone`,
 	"visits":     "a filter cannot count visits; links have a quota",
 	"fragment":   "browsers do not send the part after #",
-	"protocol":   "visits over http and https are not distinguished",
+	"protocol":   "write visit.scheme",
 	"link":       "the link's facts are link.tags, link.campaign, link.allow and link.guard; its address is in visit.slug, visit.host and visit.path",
 }
 
@@ -151,7 +150,6 @@ var synonyms = map[string]string{
 	"agent":            "ua",
 	"cookie":           "cookies",
 	"uri":              "url",
-	"scheme":           "url",
 	"port":             "url",
 	"operating_system": "system",
 	"dayOfWeek":        "day",
@@ -166,7 +164,6 @@ var synonyms = map[string]string{
 	"isDesktop":        "desktop",
 	"geo":              "continent",
 	"location":         "continent",
-	"asn":              "network",
 	"isp":              "network",
 	"timezone":         "zone",
 	"time_zone":        "zone",

@@ -39,21 +39,6 @@ func (d domain) and(other domain) domain {
 	return domain{low: max(d.low, other.low), high: min(d.high, other.high)}
 }
 
-// numbers maps numeric facts and functions to their range and its description.
-var numbers = map[string]struct {
-	domain
-	says string
-}{
-	"hour":          {domain{low: 0, high: 23}, "0 to 23"},
-	"minute":        {domain{low: 0, high: 59}, "0 to 59"},
-	"weekday":       {domain{low: 1, high: 7}, "1 to 7: Monday is 1, Sunday is 7"},
-	"date":          {domain{low: 1000_01_01, high: 9999_12_31}, "a date such as 20261001"},
-	"time":          {domain{low: 1e9, high: 1e11}, `Unix seconds, such as timestamp("2026-12-24T18:00:00+08:00")`},
-	"hash":          {domain{low: 0, high: math.MaxInt64}, "never negative"},
-	"os_major":      {domain{low: 0, high: math.MaxUint16}, "a version such as 17"},
-	"browser_major": {domain{low: 0, high: math.MaxUint16}, "a version such as 140"},
-}
-
 // linter finds conditions that are never or always true and warns their author: a rule
 // that never matches is harmless but useless.
 type linter struct {
@@ -240,7 +225,7 @@ func (n *linter) compare(operator string, subject ast.Expr, literals []ast.Expr)
 			}
 			return nil
 		}
-		if number = subject.AsCall().FunctionName(); numbers[number].says == "" || subject.AsCall().Args()[0].Kind() != ast.IdentKind {
+		if number = subject.AsCall().FunctionName(); rangeOf(number).says == "" || subject.AsCall().Args()[0].Kind() != ast.IdentKind {
 			return nil
 		}
 		args := subject.AsCall().Args()
@@ -260,7 +245,7 @@ func (n *linter) compare(operator string, subject ast.Expr, literals []ast.Expr)
 		switch literal := e.AsLiteral().(type) {
 		case types.Int:
 			d := reach(operator, int64(literal))
-			if known := numbers[number]; known.says != "" && known.and(d).empty() {
+			if known := rangeOf(number); known.says != "" && known.and(d).empty() {
 				n.warn(e, "no visit has this value: %s is %s", name, known.says)
 				continue
 			}
@@ -313,6 +298,9 @@ func reach(operator string, n int64) domain {
 
 // word warns of a text that a fact never equals.
 func (n *linter) word(fact string, e ast.Expr, word string) {
+	if f := factNamed(fact); f != nil && f.meantWord(word) != "" {
+		n.warn(e, "no visit has this value: write %s", f.meantWord(word))
+	}
 	switch fact {
 	case "visit.country":
 		if meant, wrong := notCountries[word]; wrong {

@@ -42,7 +42,7 @@ func (n *linter) holds(e ast.Expr) bool {
 		return n.holds(args[0]) || n.holds(args[1])
 	}
 	for subject, d := range n.failing(e) {
-		if known := numbers[factOf(subject)]; known.says != "" && known.and(d).empty() {
+		if known := rangeOf(factOf(subject)); known.says != "" && known.and(d).empty() {
 			return true
 		}
 	}

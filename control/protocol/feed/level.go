@@ -12,8 +12,10 @@ const (
 	LevelSites Level = 2
 	// LevelWorkers supplies workers.
 	LevelWorkers Level = 3
+	// LevelMethod answers the asks for method and scheme: see abi.AskedFact.
+	LevelMethod Level = 4
 	// LatestLevel is that of this program.
-	LatestLevel = LevelWorkers
+	LatestLevel = LevelMethod
 )
 
 // Below returns the ids of those of some edges, which are sorted by id, that have less than this level.

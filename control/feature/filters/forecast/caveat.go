@@ -12,6 +12,9 @@ import (
 // caveats returns what a forecast cannot see, as clauses. Lacking are the facts that no recorded visit has.
 func (v *versions) caveats(lacking []string) (clauses []string) {
 	active, candidate := v.active, v.candidate
+	for _, fact := range namedlist.ManifestOf(candidate.Manifest).AskedFacts() { // edges do not record these
+		lacking = append(slices.Clip(lacking), fact.Name)
+	}
 	if len(lacking) > 0 {
 		clauses = append(clauses, fmt.Sprintf("recent visits were recorded without %s", strings.Join(lacking, ", ")))
 	}

@@ -11,7 +11,13 @@ import (
 // CheckEdgesRun refuses to put a candidate in force that a connected edge is too old to run. That edge would keep
 // another version, or follow the fail mode.
 func (a *Admitter) CheckEdgesRun(candidate *Candidate) error {
-	novelties := namedlist.ManifestOf(candidate.Manifest).Novelties()
+	manifest := namedlist.ManifestOf(candidate.Manifest)
+	for _, fact := range manifest.AskedFacts() {
+		if err := a.checkLevel(feed.Level(fact.Level), "visit."+fact.Name); err != nil {
+			return err
+		}
+	}
+	novelties := manifest.Novelties()
 	if len(novelties) == 0 {
 		return nil
 	}
@@ -19,8 +25,11 @@ func (a *Admitter) CheckEdgesRun(candidate *Candidate) error {
 }
 
 // CheckEdgesKnow refuses something of feed.LevelAnswers while an older edge is connected.
-func (a *Admitter) CheckEdgesKnow(what string) error {
-	old := feed.LevelAnswers.Below(a.Backend.Edges())
+func (a *Admitter) CheckEdgesKnow(what string) error { return a.checkLevel(feed.LevelAnswers, what) }
+
+// checkLevel refuses something while an edge below its level is connected.
+func (a *Admitter) checkLevel(level feed.Level, what string) error {
+	old := level.Below(a.Backend.Edges())
 	if len(old) == 0 {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 
 	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
+	"suodi/wasm/abi"
 )
 
 // fleet is a backend with some connected edges.
@@ -35,5 +36,19 @@ func TestOldEdgesKeepAnswersOut(t *testing.T) {
 	admitter.Backend = fleet{admitter.Backend, edges[:1]}
 	if err := admitter.CheckEdgesRun(answering); err != nil {
 		t.Errorf("without it: %v", err)
+	}
+}
+
+func TestOldEdgesKeepAskedFactsOut(t *testing.T) {
+	t.Parallel()
+	for _, fact := range abi.AskedFacts() {
+		admitter, name := newAdmitter(t), "visit."+fact.Name
+		candidate := admit(t, admitter, ruleSet(name+" == "+name, "deny"))
+		edges := []feed.Edge{{ID: "new", Level: feed.LatestLevel}, {ID: "old", Level: feed.Level(fact.Level - 1)}}
+		admitter.Backend = fleet{admitter.Backend, edges}
+		err := admitter.CheckEdgesRun(candidate)
+		if err == nil || !strings.Contains(err.Error(), "too old for "+name+": old;") {
+			t.Errorf("%s: %v; its level must be in package feed, and only older edges be named", name, err)
+		}
 	}
 }

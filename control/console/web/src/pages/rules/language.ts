@@ -8,6 +8,7 @@ import {
 import { HighlightStyle, StreamLanguage, syntaxHighlighting } from '@codemirror/language';
 import { tags } from '@lezer/highlight';
 import { words } from '../../text/language.svelte';
+import { factDetails } from './facts.gen';
 
 interface State {
 	/** The key whose value is being read. */
@@ -79,45 +80,6 @@ const w = words({
 		closed: 'visits are refused if it fails',
 		rule: 'a new rule',
 		test: 'a new test',
-		platforms: 'all matching platforms',
-		platform: 'the most specific platform',
-		os: 'the operating system',
-		device: 'mobile, tablet or desktop',
-		bot: 'a bot',
-		hour: 'in the domain’s time zone',
-		weekday: '1 Monday to 7 Sunday',
-		date: 'such as 20270324',
-		time: 'Unix seconds',
-		hash: 'constant per visitor and link',
-		visitor: 'constant per address and browser',
-		country: 'two letters',
-		region: 'province or state',
-		browser: 'name of the browser',
-		browser_major: 'version of the browser',
-		os_major: 'version of the system',
-		browser_family: 'name of the browser on any device',
-		app_version: 'compares as a version: < "8.0.30"',
-		os_version: 'compares as a version: <= "16.3"',
-		browser_version: 'compares as a version: < "100"',
-		minute: '0 to 59',
-		language: 'the visitor’s preferred language',
-		host: 'the short link’s domain',
-		slug: 'the custom ending',
-		path: 'including the leading slash',
-		query: 'after the question mark',
-		referrer: 'page that the visitor came from',
-		referrer_host: 'without www.',
-		asn: 'network number',
-		user_agent: 'as sent by the browser',
-		requested_with: 'package name of the Android app',
-		ip: 'use it with inCIDR',
-		link: {
-			allow: 'only these apps can open the link',
-			guard: 'ask visitors to use a browser',
-			tags: 'as in "spring" in link.tags',
-			campaign: 'name of the campaign',
-			missing: 'the path has no link',
-		} as Record<string, string>,
 	},
 	zh: {
 		deny: '显示原因页',
@@ -130,82 +92,18 @@ const w = words({
 		closed: '出错时拒绝',
 		rule: '新规则',
 		test: '新测试',
-		platforms: '识别出的全部平台',
-		platform: '最具体的平台',
-		os: '操作系统',
-		device: '手机、平板或电脑',
-		bot: '机器人',
-		hour: '按域名的时区',
-		weekday: '1 周一到 7 周日',
-		date: '如 20270324',
-		time: 'Unix 秒',
-		hash: '同一访客在同一短链上不变',
-		visitor: '同一地址和浏览器不变',
-		country: '两个字母',
-		region: '省或州',
-		browser: '名称',
-		browser_major: '版本',
-		os_major: '版本',
-		browser_family: '浏览器名称，不分设备',
-		app_version: '按版本比较：< "8.0.30"',
-		os_version: '按版本比较：<= "16.3"',
-		browser_version: '按版本比较：< "100"',
-		minute: '0 到 59',
-		language: '首选语言',
-		host: '短链的域名',
-		slug: '短链后缀',
-		path: '带斜杠',
-		query: '问号后面',
-		referrer: '来源',
-		referrer_host: '来源域名，不含 www.',
-		asn: '网络编号 (ASN)',
-		user_agent: '原样',
-		requested_with: '安卓应用包名',
-		ip: '用于 inCIDR',
-		link: {
-			allow: '允许访问的平台',
-			guard: '防红平台',
-			tags: '如 "spring" in link.tags',
-			campaign: '活动名称',
-			missing: '这个路径没有链接',
-		} as Record<string, string>,
 	},
 });
 
-const facts = [
-	'platform',
-	'platforms',
-	'os',
-	'device',
-	'bot',
-	'hour',
-	'minute',
-	'weekday',
-	'date',
-	'time',
-	'country',
-	'region',
-	'language',
-	'host',
-	'slug',
-	'path',
-	'query',
-	'referrer',
-	'referrer_host',
-	'user_agent',
-	'requested_with',
-	'asn',
-	'visitor',
-	'app_version',
-	'os_version',
-	'browser_family',
-	'browser_version',
-	'browser',
-	'browser_major',
-	'os_major',
-	'hash',
-	'ip',
-] as const;
+const details = words(factDetails);
+
+/** Returns the facts of the visit or the link. */
+function factsOf(owner: string): Completion[] {
+	return Object.entries(details())
+		.filter(([name]) => name.startsWith(`${owner}.`))
+		.map(([name, detail]) => ({ label: name.slice(owner.length + 1), detail }));
+}
+
 const fields = {
 	top: ['name', 'fail', 'paths', 'params', 'rules', 'tests'],
 	rule: ['name', 'when', 'then', 'limit', 'by', 'exact', 'to', 'reason', 'page', 'status', 'headers', 'add'],
@@ -239,11 +137,7 @@ export function completer(platforms: () => { id: string; name: string }[]) {
 		}
 		const fact = /\b(visit|link)\.(\w*)$/.exec(before);
 		if (fact) {
-			const options =
-				fact[1] === 'link'
-					? offered(['tags', 'campaign', 'allow', 'guard'], (label) => w().link[label] ?? '')
-					: offered(facts, (label) => w()[label as 'ip']);
-			return found(fact[2]?.length ?? 0, options);
+			return found(fact[2]?.length ?? 0, factsOf(fact[1] ?? ''));
 		}
 		const quoted = /(?:platforms?|os|allow|guard|intersects)\b[^"]*(?:"[^"]*"[^"]*)*"([\w-]*)$/.exec(before);
 		if (quoted) {
