@@ -3,7 +3,6 @@ package edge
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -74,11 +73,12 @@ func (w *diskWatch) hungFor() time.Duration {
 
 // diskTrouble says that the disk hangs; it is empty if it does not.
 func (s *Server) diskTrouble() string {
+	hangs := "the disk of " + s.config.Dir + " does not respond"
 	switch {
 	case s.disk.isUnreadable.Load():
-		return fmt.Sprintf("the disk of %s does not respond, and links that are not in memory cannot be read", s.config.Dir)
+		return hangs + ", and links that are not in memory cannot be read"
 	case s.disk.hungFor() > 0:
-		return fmt.Sprintf("the disk of %s does not respond: changes and clicks are kept in memory", s.config.Dir)
+		return hangs + ": changes and clicks are kept in memory"
 	}
 	return ""
 }

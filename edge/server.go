@@ -36,7 +36,7 @@ import (
 type Server struct {
 	config   Config
 	identity *identity.Keys // nil: not joined; upstreams must be on this machine
-	// identityErr says why the edge has an identity that it cannot use. It then serves what it has, and follows no feed.
+	// identityErr says why its identity cannot be used. It then serves what it has, and follows no feed.
 	identityErr error
 
 	// The cluster's data, which the replica keeps up to date.

@@ -26,7 +26,8 @@ func (k *kit) damageLog(ctx context.Context, r *rand.Rand) error {
 		return err
 	}
 	slug := fmt.Sprintf("damaged-%d-end", sequence.Add(1))
-	if got := k.do(ctx, operation{Client: k.config.Clients, Key: slug, Kind: create, URL: lateURL(slug)}, 0); got != done {
+	op := operation{Client: k.config.Clients, Key: slug, Kind: create, URL: lateURL(slug)}
+	if got := k.do(ctx, op, 0); got != done {
 		return fmt.Errorf("link %s: %s", slug, got)
 	}
 	if err := eventually(ctx, func() error { return k.checkHeld(ctx, p, slug) }); err != nil {

@@ -63,7 +63,8 @@ func (k *kit) timeVisits(ctx context.Context, p *process) {
 // checkEdgeGoesOn returns an error unless an edge whose disk hangs gets a new link, and is named.
 func (k *kit) checkEdgeGoesOn(ctx context.Context, p *process) error {
 	slug := fmt.Sprintf("unsaved-%d", sequence.Add(1))
-	if got := k.do(ctx, operation{Client: k.config.Clients, Key: slug, Kind: create, URL: lateURL(slug)}, 0); got != done {
+	op := operation{Client: k.config.Clients, Key: slug, Kind: create, URL: lateURL(slug)}
+	if got := k.do(ctx, op, 0); got != done {
 		return fmt.Errorf("link %s: %s", slug, got)
 	}
 	if err := k.awaitLink(ctx, p, slug); err != nil {

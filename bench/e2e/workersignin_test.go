@@ -63,7 +63,8 @@ func (d door) signIn() (status int) {
 func TestClusterWorkerSharesNoSignIn(t *testing.T) {
 	t.Parallel()
 	c := newClusterOf(t, plainProgram, "--private-origins", "127.0.0.1")
-	c.want(http.StatusOK, c.call(http.MethodPut, "/v1/domains/"+siteDomain+"?wait=edges", fields{"origin": signInOrigin(t)}, nil))
+	site := fields{"origin": signInOrigin(t)}
+	c.want(http.StatusOK, c.call(http.MethodPut, "/v1/domains/"+siteDomain+"?wait=edges", site, nil))
 	for name := range runtimes {
 		worker := c.startWorker(t, name, "--edge", newTap(t, c.edge).url)
 		worker.ask(ownPage())

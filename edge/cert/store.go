@@ -218,7 +218,7 @@ func (l *loaded) refresh(logger *slog.Logger) bool {
 		// Only one of the files may have been replaced yet: retry at every check.
 		return l.fail(logger, err)
 	}
-	if l.certificate != nil && endsEarly(l.pair.Certificate) { // its chain is incomplete, which only visitors would notice
+	if l.certificate != nil && endsEarly(l.pair.Certificate) { // only visitors would miss the rest of its chain
 		return l.fail(logger, fmt.Errorf("certificate %s: the file is cut short", l.pair.Certificate))
 	}
 	if l.certificate != nil {

@@ -38,8 +38,8 @@ type spool struct {
 	dir string
 	spoolShared
 
-	// writing is held while journals are written or removed, so that mu does not have to wait for the disk. The lock and
-	// the journals are changed under both, of which this one is taken first.
+	// writing is held while journals are written or removed, so that mu does not have to wait for the disk. The lock
+	// and the journals are changed under both, of which this one is taken first.
 	writing sync.Mutex
 	lock    *os.File
 

@@ -79,7 +79,8 @@ func absentPage(mapped []byte) (page int, found bool) {
 	size := os.Getpagesize()
 	states := make([]byte, (len(mapped)+size-1)/size)
 	start, answer := unsafe.Pointer(unsafe.SliceData(mapped)), unsafe.Pointer(unsafe.SliceData(states))
-	if _, _, errno := unix.Syscall(unix.SYS_MINCORE, uintptr(start), uintptr(len(mapped)), uintptr(answer)); errno != 0 {
+	_, _, errno := unix.Syscall(unix.SYS_MINCORE, uintptr(start), uintptr(len(mapped)), uintptr(answer))
+	if errno != 0 {
 		return 0, true // any page may be
 	}
 	page = slices.IndexFunc(states, func(state byte) bool { return state&1 == 0 })

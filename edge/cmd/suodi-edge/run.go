@@ -51,7 +51,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 		return checkReady(settings.Admin)
 	}
 	var logger *slog.Logger
-	log := logging.NewQueue(stderr, func(lines int) { logger.Warn("dropped lines of this log, which was too slow", "lines", lines) })
+	log := logging.NewQueue(stderr, func(lines int) {
+		logger.Warn("dropped lines of this log, which was too slow", "lines", lines)
+	})
 	defer log.Flush(logPatience)
 	logger, err = settings.logger(log)
 	if err != nil {
