@@ -65,7 +65,8 @@ func TestEveryAskedFact(t *testing.T) {
 	}
 	for _, fact := range abi.AskedFacts() {
 		kind := kinds["visit."+fact.Name]
-		if (kind == "a string") != (fact.Text != nil) || (kind == "an int" || kind == "a bool") != (fact.Number != nil) {
+		isText, isNumber := kind == "a string", kind == "an int" || kind == "a bool"
+		if isText != (fact.Text != nil) || isNumber != (fact.Number != nil) {
 			t.Fatalf("%s is %q in the language, but not in package abi", fact.Name, kind)
 		}
 		literal := rules.ExampleOf("visit." + fact.Name)

@@ -225,7 +225,8 @@ func (n *linter) compare(operator string, subject ast.Expr, literals []ast.Expr)
 			}
 			return nil
 		}
-		if number = subject.AsCall().FunctionName(); rangeOf(number).says == "" || subject.AsCall().Args()[0].Kind() != ast.IdentKind {
+		number = subject.AsCall().FunctionName()
+		if rangeOf(number).says == "" || subject.AsCall().Args()[0].Kind() != ast.IdentKind {
 			return nil
 		}
 		args := subject.AsCall().Args()
