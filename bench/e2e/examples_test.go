@@ -76,7 +76,8 @@ func TestTablesOfExamplesAreUsed(t *testing.T) {
 	}
 	for _, table := range []map[string]string{notRun, preparations, failures} {
 		for beginning := range table {
-			if !slices.ContainsFunc(commands, func(command string) bool { return strings.HasPrefix(command, beginning) }) {
+			begins := func(command string) bool { return strings.HasPrefix(command, beginning) }
+			if !slices.ContainsFunc(commands, begins) {
 				t.Errorf("no example begins with %q any more; take it out of examplesetting_test.go", beginning)
 			}
 		}
@@ -87,7 +88,8 @@ func TestTablesOfExamplesAreUsed(t *testing.T) {
 func TestClusterExamples(t *testing.T) {
 	t.Parallel()
 	for page, commands := range examplesByPage(t) {
-		commands = slices.DeleteFunc(commands, func(command string) bool { return len(entriesFor(notRun, command)) > 0 })
+		cannotRun := func(command string) bool { return len(entriesFor(notRun, command)) > 0 }
+		commands = slices.DeleteFunc(commands, cannotRun)
 		if len(commands) == 0 {
 			continue
 		}

@@ -119,7 +119,8 @@ func newSetting(t *testing.T) *setting {
 	t.Helper()
 	s := &setting{folder: t.TempDir(), prepared: map[string]bool{}, cluster: &cluster{
 		t: t, program: plainProgram, flags: []string{"--private-origins", "127.0.0.0/8"}, dir: t.TempDir(),
-		api: "http://" + freeAddress(t), edge: freeAddress(t), feed: freeAddress(t), raft: freeAddress(t), admin: freeAddress(t),
+		api: "http://" + freeAddress(t), edge: freeAddress(t),
+		feed: freeAddress(t), raft: freeAddress(t), admin: freeAddress(t),
 	}}
 	for name, content := range readersFiles {
 		must(t, os.WriteFile(filepath.Join(s.folder, name), []byte(content), 0o600))
@@ -129,7 +130,8 @@ func newSetting(t *testing.T) *setting {
 	t.Cleanup(old.Close)
 	s.here = strings.NewReplacer(
 		"https://qyapi.weixin.qq.com", web.URL, "https://login.example.com", web.URL, "http://10.0.0.5:8080", web.URL,
-		"https://"+movedDomain, old.URL, "SERVICE", oldServices[0].name, "--from-token KEY", "--from-token key --from-url "+old.URL,
+		"https://"+movedDomain, old.URL, "SERVICE", oldServices[0].name,
+		"--from-token KEY", "--from-token key --from-url "+old.URL,
 		"smtp.example.com", mailServer(t)+" --security none", "http://127.0.0.1:8080", "http://"+s.edge,
 		"suodi link edit", "suodi link edit --yes", // The reader is asked at a terminal.
 		"undo ID", "undo $(cat id)", "undo 编号", "undo $(cat id)",
@@ -137,7 +139,8 @@ func newSetting(t *testing.T) *setting {
 	key, err := s.shell("suodi backup key 2>/dev/null")
 	must(t, err)
 	s.env = []string{
-		"SUODI_BACKUP=" + t.TempDir(), "SUODI_BACKUP_KEY=" + strings.TrimSpace(key), "PASSWORD=a password", "SECRET=a secret",
+		"SUODI_BACKUP=" + t.TempDir(), "SUODI_BACKUP_KEY=" + strings.TrimSpace(key),
+		"PASSWORD=a password", "SECRET=a secret",
 	}
 	s.startControl(append([]string{"SUODI_PRIVATE_SERVICES=yes", "SUODI_PRIVATE_WEBHOOKS=yes"}, s.env...)...)
 	s.startEdge()

@@ -85,7 +85,9 @@ func TestOverridingNeedsTheRightToChange(t *testing.T) {
 	n.owner.create(`"slug":"docs/ours"` + url).want(201)
 	n.create(`"slug":"docs/*","space":"b"` + url).want(201)
 	n.create(`"slug":"p.php?id=5","space":"b"` + url).want(201)
-	slugs := []string{"sale?utm_source=mail", "sale/", "sale.", "sale。", "docs", "docs/x", "docs/x/*", "p.php?id=5&a=1", "*"}
+	slugs := []string{
+		"sale?utm_source=mail", "sale/", "sale.", "sale。", "docs", "docs/x", "docs/x/*", "p.php?id=5&a=1", "*",
+	}
 	for _, slug := range slugs {
 		n.owner.create(`"slug":`+quote(slug)+url).problem(409, refused)
 	}

@@ -113,8 +113,9 @@ func (g *generator) valuesOf(id string, p parameter) []any {
 		campaigns = append(campaigns, strings.TrimPrefix(path, "/v1/campaigns/"))
 	}
 	return map[string][]any{
-		"domain": {"go.example.com", "a.example", "b.example"}, "space": {"a", "b"}, "tag": {"spring"}, "campaign": {"spring"},
-		"link": names, "saved": campaigns, "slug": {oneOf(g, g.links[theirHomes[0]]...)}, "q": {"tre", "茶"},
+		"domain": {"go.example.com", "a.example", "b.example"}, "space": {"a", "b"}, "tag": {"spring"},
+		"campaign": {"spring"},
+		"link":     names, "saved": campaigns, "slug": {oneOf(g, g.links[theirHomes[0]]...)}, "q": {"tre", "茶"},
 		"host": {"example.org"}, "url": {"https://bad.example/"}, "days": {90}, "limit": {1}, "person": {"me"},
 	}[p.Name]
 }

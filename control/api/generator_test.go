@@ -15,7 +15,7 @@ import (
 // home is where a client of an agency keeps its things.
 type home struct {
 	domain, space string
-	// word is in all their texts and addresses. Slugs do not have it, because whoever guesses one learns that it is taken.
+	// word is in all their texts and addresses. Slugs lack it: whoever guesses one learns that it is taken.
 	word string
 }
 
@@ -153,8 +153,11 @@ func (g *generator) slug() string {
 // linkFields returns a value for each field of links that is not required.
 func (g *generator) linkFields(h home) object {
 	when := oneOf(g, object{"countries": []string{"CN"}}, object{"visit": "1-9"}, object{"weekdays": []string{"mon"}})
-	entry := g.some(object{"title": g.text(h), "days": []string{"mon", "tue"}}, object{"url": g.destination(h), "text": g.text(h)}, 2)
-	slot := g.some(object{"name": g.text(h)}, object{"url": g.outside(h), "topic": h.word, "size": 40, "paused": true}, 2)
+	entry := g.some(object{"title": g.text(h), "days": []string{"mon", "tue"}},
+		object{"url": g.destination(h), "text": g.text(h)}, 2)
+	slot := g.some(object{"name": g.text(h)},
+		object{"url": g.outside(h), "topic": h.word, "size": 40, "paused": true}, 2)
+	shares := []object{{"url": g.destination(h), "weight": 9}, {"url": g.outside(h), "weight": 1}}
 	return object{
 		"title": g.text(h), "note": g.text(h), "campaign": h.word, "tags": []string{"spring", h.word},
 		"aliases": []string{g.slug()}, "external_id": g.name(h.word), "status": oneOf(g, 301, 307, 308),
@@ -162,11 +165,12 @@ func (g *generator) linkFields(h home) object {
 		"allow": []string{"ios", "wechat"}, "guard": []string{"wechat"}, "if_missing": true,
 		"not_before": g.day() + "T00:00:00Z", "not_after": g.day() + "T12:00:00+08:00",
 		"fallback_url": g.destination(h), "refused": g.destination(h),
-		"quota":      object{"visits": oneOf(g, 1, 5000)},
-		"utm":        object{"source": h.word, "campaign": "spring"},
-		"forward":    oneOf(g, object{"path": true}, object{"fixed": true}, object{"query": "visitor_wins"}, object{"default": "x"}),
+		"quota": object{"visits": oneOf(g, 1, 5000)},
+		"utm":   object{"source": h.word, "campaign": "spring"},
+		"forward": oneOf(g, object{"path": true}, object{"fixed": true},
+			object{"query": "visitor_wins"}, object{"default": "x"}),
 		"routes":     []object{{"when": when, "to": g.destination(h)}},
-		"split":      object{"targets": []object{{"url": g.destination(h), "weight": 9}, {"url": g.outside(h), "weight": 1}}},
+		"split":      object{"targets": shares},
 		"deep_links": object{"ios": g.outside(h)},
 		"preview":    object{"title": g.text(h)},
 		"filters":    []object{{"name": "gate", "params": object{"key": "treasure"}}},
@@ -198,7 +202,9 @@ func (g *generator) use(h home, slug string, fields object) {
 	g.t.Helper()
 	g.links[h] = append(g.links[h], slug)
 	path := g.note("/v1/links/{domain}/{slug}", h.domain, slug)
-	g.count(visit{domain: h.domain, slug: slug, ago: oneOf(g, 0, 1, 40), people: 2, bots: 1, source: h.word, campaign: "spring"})
+	g.count(visit{
+		domain: h.domain, slug: slug, ago: oneOf(g, 0, 1, 40), people: 2, bots: 1, source: h.word, campaign: "spring",
+	})
 	g.try("PATCH", path, g.some(object{"note": g.text(h)}, g.linkFields(h), 30))
 	if fields["live"] != nil {
 		g.note("/v1/live-codes/{domain}/{slug}", h.domain, slug)
@@ -263,7 +269,7 @@ func (g *generator) furnish(h home) {
 		return object{"title": g.text(h), "fields": g.some(h.place(), g.linkFields(h), 8)}
 	})
 	hook := h.word
-	if h.space != "" { // A webhook for the shared domain is the agency's, and all campaigns there may choose it by its name.
+	if h.space != "" { // One for the shared domain is the agency's: all campaigns there may choose it.
 		hook = "agency"
 	}
 	g.put("/v1/webhooks/{name}", g.name(hook), func() any {
@@ -273,11 +279,13 @@ func (g *generator) furnish(h home) {
 	file := fmt.Sprintf("slug,url,space\n%s,%s,%s\nwrong,%s,\n", g.name("row"), g.outside(h), h.space, h.word)
 	g.post("/v1/imports/{id}", "?format=csv&name="+h.word+"&domain="+h.domain, file, "Content-Type", "text/csv")
 	g.post("/v1/edits/{id}", "", object{"only": []string{name()}, "set": object{"title": g.text(h)}})
-	g.post("/v1/tokens/{id}", "", object{"name": g.name(h.word), "scopes": []string{"links:read"}, "domains": []string{h.domain}})
+	g.post("/v1/tokens/{id}", "",
+		object{"name": g.name(h.word), "scopes": []string{"links:read"}, "domains": []string{h.domain}})
 	worker := g.name(h.word)
 	g.do("POST", "/v1/workers", jsonOf(object{"name": worker, "domains": []string{h.domain}})).want(201)
 	g.note("/v1/workers/{name}", worker)
-	kit := fmt.Sprintf("template: 1\nname: %s\ntitle: %[1]s\nlinks: [{slug: kit, url: '/%[1]s', space: '%s'}]", h.word, h.space)
+	kit := fmt.Sprintf("template: 1\nname: %s\ntitle: %[1]s\nlinks: [{slug: kit, url: '/%[1]s', space: '%s'}]",
+		h.word, h.space)
 	g.post("/v1/kit-uses/{name}", "", object{"file": kit, "domain": h.domain})
 	role := `"role":"owner","domain":"` + h.domain + `"`
 	if h.space != "" {
@@ -285,8 +293,10 @@ func (g *generator) furnish(h home) {
 	}
 	g.note("/v1/users/{id}", g.invite(g.name(h.word), role).do("GET", "/v1/me", "").get("id"))
 	g.try("POST", "/v1/invitations", `{"name":"`+g.name(h.word)+`",`+role+`}`)
-	g.try("POST", "/v1/reports", object{"domain": h.domain, "slug": oneOf(g, g.links[h]...), "reason": "spam", "text": h.word})
-	g.try("POST", "/v1/links/"+h.domain+"/"+url.PathEscape(oneOf(g, g.links[h]...))+"/rename", object{"slug": g.slug()})
+	g.try("POST", "/v1/reports",
+		object{"domain": h.domain, "slug": oneOf(g, g.links[h]...), "reason": "spam", "text": h.word})
+	g.try("POST", "/v1/links/"+h.domain+"/"+url.PathEscape(oneOf(g, g.links[h]...))+"/rename",
+		object{"slug": g.slug()})
 	for range 3 {
 		slug := oneOf(g, g.links[h]...)
 		if _, isDeleted := g.try("DELETE", "/v1/links/"+h.domain+"/"+url.PathEscape(slug), ""); isDeleted {
@@ -305,14 +315,16 @@ func (g *generator) campaigns(h home) {
 		})
 		for range 5 { // Its place stays, whatever it chooses later.
 			named := []string{h.domain + "/" + oneOf(g, g.links[h]...)}
-			chosen := oneOf(g, h.place(), object{"tag": "spring"}, object{"utm_campaign": "spring"}, object{"links": named})
+			chosen := oneOf(g, h.place(), object{"tag": "spring"},
+				object{"utm_campaign": "spring"}, object{"links": named})
 			g.try("PUT", "/v1/campaigns/"+name, g.some(chosen, object{
 				"title": g.text(h), "start": g.day(), "end": g.day(), "compare": earlier,
 				"goal": oneOf(g, "clicks", "orders", "members"), "target": 50,
 			}, 2))
 		}
 		earlier = name
-		page := g.do("POST", "/v1/shares", jsonOf(g.some(object{"campaign": name}, object{"hide_values": true}, 2))).want(201)
+		share := g.some(object{"campaign": name}, object{"hide_values": true}, 2)
+		page := g.do("POST", "/v1/shares", jsonOf(share)).want(201)
 		if h.isOurs() {
 			g.pages["/v1/shares/read"] = append(g.pages["/v1/shares/read"], keyOf(page))
 		}

@@ -146,7 +146,8 @@ func TestRetryOfRiskyVersion(t *testing.T) {
 
 	const link = `{"slug":"taken","url":"https://example.org/"}`
 	n.do("POST", "/v1/links", link).want(201)
-	if taken := n.do("POST", "/v1/links", link, "Idempotency-Key", "c").want(409); taken.header.Get("Suodi-Recorded") == "" {
+	taken := n.do("POST", "/v1/links", link, "Idempotency-Key", "c").want(409)
+	if taken.header.Get("Suodi-Recorded") == "" {
 		t.Error("a refusal that was stored is not said to be")
 	}
 }

@@ -131,8 +131,8 @@ func (e *UnknownOutcomeError) Unwrap() error { return e.Err }
 func (e *UnknownOutcomeError) Is(target error) bool { return target == ErrOutcomeUnknown }
 
 // outcome returns the error of a request, given the answer and the error of its last try, and the error of an
-// earlier one that may have been carried out. Only success, or a refusal that is stored under the idempotency key, tells
-// what has become of that one. Any other refusal may have overtaken it, or be caused by it.
+// earlier one that may have been carried out. Only success, or a refusal that is stored under the idempotency key,
+// tells what has become of that one. Any other refusal may have overtaken it, or be caused by it.
 func outcome(unanswered error, got *Response, err error, key string) error {
 	if unanswered == nil || err == nil || errors.Is(err, ErrAnswerTooLong) || got.isRecorded() {
 		return err

@@ -84,7 +84,8 @@ func (s *loopSearch) from(step match) (*statepb.Outcome, error) {
 		return refuse(statepb.Refusal_REFUSAL_LOOP, s.shownLoop()), nil
 	case s.passed > 1+maxChain:
 		const shown = 5
-		return refuse(statepb.Refusal_REFUSAL_LONG_CHAIN, s.way[:min(len(s.way), shown)].seenWithin(s.nameable).String()), nil
+		beginning := s.way[:min(len(s.way), shown)].seenWithin(s.nameable)
+		return refuse(statepb.Refusal_REFUSAL_LONG_CHAIN, beginning.String()), nil
 	}
 	l := ToLink(step.link, link.Revision{})
 	targets := l.Targets()

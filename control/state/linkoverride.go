@@ -8,8 +8,8 @@ import (
 	"suodi/control/state/statepb"
 )
 
-// A link answers more addresses than its slug: with a query, with a slash or punctuation after it, and perhaps all paths
-// below it. A new link at one of these takes its visitors, which only somebody may do who could as well change it.
+// A link answers more addresses than its slug: with a query, with a slash or punctuation after it, and perhaps all
+// paths below it. A new link at one of these takes its visitors, so it needs the right to change that link.
 
 // catchAll is the slug of the link that answers every address of a domain that no other link has.
 const catchAll = "*"

@@ -261,7 +261,10 @@ func (a *applying) readOwned(ctx context.Context) error {
 func (a *applying) show(ctx context.Context) error {
 	changes := a.shownChanges(ctx)
 	if a.JSON {
-		return a.WriteJSON(map[string]any{"owner": a.owner, "dry_run": a.dry, "declared": len(a.things), "left": append([]string{}, a.left...), "changes": changes})
+		return a.WriteJSON(map[string]any{
+			"owner": a.owner, "dry_run": a.dry, "declared": len(a.things),
+			"left": append([]string{}, a.left...), "changes": changes,
+		})
 	}
 	sign := map[string]string{creation: "+", restoration: "+", alteration: "~", removal: "-"}
 	for _, c := range changes {

@@ -70,7 +70,8 @@ func (a *applying) compareChain(ctx context.Context) error {
 		for _, one := range a.chain.places {
 			if one.Params != nil && !equal(one.Params, is.Params[one.Name]) {
 				params[one.Name] = one.Params
-				c.Fields = append(c.Fields, difference{Field: chainParams + one.Name, Is: is.Params[one.Name], Wanted: one.Params})
+				found := difference{Field: chainParams + one.Name, Is: is.Params[one.Name], Wanted: one.Params}
+				c.Fields = append(c.Fields, found)
 			}
 		}
 	}

@@ -48,7 +48,7 @@ func (e *evaluation) describeScope(context.Context) error {
 }
 
 // knowsSpace reports whether the results may have the title of a space. To see all that it has on a domain, which may
-// be nothing, is not enough. Those at a campaign's place choose its space and read its pages, so it counts for them too.
+// be nothing, is not enough. Those at a campaign's place choose its space and read its pages, so they must know it.
 func (e *evaluation) knowsSpace(name string) bool {
 	return e.request.Viewer.Grant.SeesSpace(name) && (e.saved == nil || auth.Viewing(e.saved.Reach).SeesSpace(name))
 }

@@ -177,7 +177,8 @@ func (e *endless) Read(into []byte) (int, error) {
 
 func TestBudgetFillingIsRefusedEarly(t *testing.T) {
 	t.Parallel()
-	for _, c := range [][2]string{{"", "\n"}, {"/a\n", " \r\n"}, {"", "/a\n"}, {"<urlset>", "<a/>"}, {"<urlset>", "<a>"}} {
+	files := [][2]string{{"", "\n"}, {"/a\n", " \r\n"}, {"", "/a\n"}, {"<urlset>", "<a/>"}, {"<urlset>", "<a>"}}
+	for _, c := range files {
 		filling := &endless{text: c[1]}
 		_, err := sitemap.Read(t.Context(), io.MultiReader(strings.NewReader(c[0]), filling), &sitemap.List{})
 		if !errors.As(err, new(*sitemap.Error)) || filling.read > 8<<20 {
