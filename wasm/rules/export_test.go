@@ -31,8 +31,8 @@ func AskedKinds() map[string]string {
 	return kinds
 }
 
-// ExampleOf returns a literal that an asked fact may equal, other than its usual value.
-func ExampleOf(name string) string {
+// LiteralFor returns a literal that an asked fact may equal, other than its usual value.
+func LiteralFor(name string) string {
 	f := factNamed(name)
 	switch {
 	case f.kind == boolean:

@@ -69,7 +69,7 @@ func TestEveryAskedFact(t *testing.T) {
 		if isText != (fact.Text != nil) || isNumber != (fact.Number != nil) {
 			t.Fatalf("%s is %q in the language, but not in package abi", fact.Name, kind)
 		}
-		literal := rules.ExampleOf("visit." + fact.Name)
+		literal := rules.LiteralFor("visit." + fact.Name)
 		expectOwnTestsPass(t, fmt.Sprintf("name: one\nrules:\n  - {when: 'visit.%s == %s', then: deny}\n"+
 			"tests:\n  - {name: given, visit: {%[1]s: %[2]s}, expect: deny}\n  - {name: not, expect: pass}\n",
 			fact.Name, literal))
