@@ -183,3 +183,6 @@ func (r *Recorder) EndWindow(ctx context.Context) {
 	r.collector.collect(true)
 	r.shipper.sendAll(ctx)
 }
+
+// RemoveOld removes the journals that are no longer needed.
+func (r *Recorder) RemoveOld() { r.shipper.removeOld() }

@@ -99,7 +99,10 @@ func (j *journal) append(w *window, b []byte, shared spoolShared) error {
 	binary.LittleEndian.PutUint32(b[4:], crc32.Checksum(b[8:], castagnoli))
 	file, at := j.file, j.size
 	err := shared.guard.Do(func() error {
-		_, err := file.WriteAt(b, at)
+		err := shared.step("append window")
+		if err == nil {
+			_, err = file.WriteAt(b, at)
+		}
 		if err == nil {
 			err = shared.disk.sync(file, uint64(at), uint64(len(b)), file.Sync)
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -181,4 +182,27 @@ func TestOrphansLeaveSharedMemory(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A journal has no uncounted window while its first one is being written.
+func TestJournalIsNotRemovedUnderItsWindow(t *testing.T) {
+	t.Parallel()
+	s := newState()
+	s.answer(func() (bool, bool) { return true, true })
+	var r *clicks.Recorder
+	var removing sync.WaitGroup
+	r = recorder(t, clicks.Config{Dir: t.TempDir(), Upstream: s, Step: func(step string) error {
+		if step == "append window" {
+			removing.Go(r.RemoveOld)
+			time.Sleep(20 * time.Millisecond) // a slow disk
+		}
+		return nil
+	}})
+	r.Record(person("a"))
+	r.EndWindow(t.Context())
+	removing.Wait()
+	if stats := r.Stats(); stats.Lost != 0 || stats.Unsent != 1 {
+		t.Errorf("%+v, want one unsent click", stats)
+	}
+	check(t, r.Close())
 }

@@ -248,13 +248,14 @@ func (s *shipper) removeOld() {
 			}
 		}
 		full := size > s.recorder.config.MaxBytes*3/4
+		isSpare := oldCounted != nil && (full || s.recorder.counts.diskFull.Load() || time.Since(whenCounted) > Keep)
 		switch {
-		case oldCounted != nil && (full || s.recorder.counts.diskFull.Load() || time.Since(whenCounted) > Keep):
+		case isSpare:
 			old = oldCounted
 		case !full || old == nil:
 			return
 		}
-		lost, err := old.forget()
+		lost, err := old.forget(isSpare)
 		s.recorder.counts.lost.Add(lost)
 		if lost > 0 || err != nil {
 			s.recorder.config.Logger.Error("click folder is full, deleted the oldest clicks", "clicks", lost, "error", err)

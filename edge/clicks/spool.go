@@ -346,13 +346,16 @@ func (s *spool) lastOf(j *journal) (to uint64) {
 }
 
 // forget removes the oldest journal, and returns how many of its clicks the control plane has not
-// received.
-func (s *spool) forget() (lost uint64, err error) {
+// received. If it was chosen because all were counted, it stays if a window has been appended since.
+func (s *spool) forget(wasCounted bool) (lost uint64, err error) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	j := s.journals[0]
+	if wasCounted && s.lastOf(j) > s.position.From {
+		return 0, nil
+	}
 	s.journals = s.journals[1:]
 	s.windows = slices.DeleteFunc(s.windows, func(w window) bool {
 		if w.journal == j && w.to > s.sent {
