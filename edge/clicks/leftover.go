@@ -108,7 +108,10 @@ func (v *salvage) add(segment *segment) {
 		v.number = segment.first()
 		s.end = max(s.end, v.number)
 	}
-	s.end = max(s.end, segment.counted())
+	if segment.counted() > s.end { // the clicks so far may have been sent from memory: no later window may have them
+		v.endWindow()
+		s.end = max(s.end, segment.counted())
+	}
 	var click storedClick
 	for at := segment.find(segmentHead, &click); at != 0; at = segment.find(at, &click) {
 		if v.number >= s.end {

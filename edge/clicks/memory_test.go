@@ -129,6 +129,34 @@ func TestKilledWhileTheDiskHangs(t *testing.T) {
 	})
 }
 
+// The disk keeps the copy of a full segment whose clicks were sent from memory, and cannot remove it.
+func TestClicksSentWhileTheDiskHangsCountOnceAfterAKill(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		const moreThanASegment = 600
+		s, disk := newState(), &hangingDisk{}
+		r := recorder(t, clicks.Config{Dir: dir, Upstream: s, Step: disk.step})
+		r.Turn(t.Context())
+		for range moreThanASegment {
+			r.Record(person("a"))
+		}
+		r.Look()
+		disk.freeze()
+		r.EndWindow(t.Context())
+		r.Record(person("a"))
+		check(t, r.Abandon())
+
+		r = recorder(t, clicks.Config{Dir: dir, Upstream: s})
+		r.Turn(t.Context())
+		check(t, r.Close())
+		disk.thaw()
+		if got := s.total(ofDomain).People; got != moreThanASegment+1 {
+			t.Errorf("%d of %d clicks are counted", got, moreThanASegment+1)
+		}
+	})
+}
+
 func TestWithoutSharedMemoryAKillLosesOnlyTheNewestClicks(t *testing.T) {
 	t.Parallel()
 	s := newState()
