@@ -57,9 +57,7 @@ func (b *backlog) drop(count int) {
 		b.size -= len(sale)
 	}
 	b.sales, b.sent = slices.Delete(b.sales, 0, count), max(b.sent-count, 0)
-	if len(b.sales) == 0 {
-		b.mirror.clear()
-	}
+	b.mirror.replace(b.sales)
 }
 
 // clearBacklog writes the backlog to the disk or, if that fails, sends it. One goroutine calls it.

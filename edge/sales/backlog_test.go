@@ -64,6 +64,26 @@ func TestSalesOutliveAKillWhileTheDiskHangs(t *testing.T) {
 	}
 }
 
+// With a slow disk, the next sale arrives before the backlog is written.
+func TestSharedMemoryHoldsOnlyTheBacklog(t *testing.T) {
+	t.Parallel()
+	memory := t.TempDir()
+	q, _, _ := openQueue(t, t.TempDir())
+	check(t, q.UseSharedMemory(memory, func() string { return "ours" }))
+	check(t, q.Postpone([]byte("written")))
+	check(t, q.Postpone([]byte("waiting")))
+	q.DropPostponed(1)
+	files, err := filepath.Glob(filepath.Join(memory, "*"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("shared memory has %q: %v", files, err)
+	}
+	data, err := os.ReadFile(files[0])
+	check(t, err)
+	if held, _ := sales.ReadRecords(data); len(held) != 1 || string(held[0]) != "waiting" {
+		t.Errorf("shared memory holds %q", held)
+	}
+}
+
 // thaw lets the opening of a pipe end.
 func thaw(t *testing.T, dir string) {
 	t.Helper()

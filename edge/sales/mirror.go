@@ -30,8 +30,8 @@ func (m *mirror) prefix() string {
 	return fmt.Sprintf("%s%x-", mirrorPrefix, hash[:8])
 }
 
-func (m *mirror) add(sale []byte) (err error) {
-	if m.dir == "" {
+func (m *mirror) add(sales ...[]byte) (err error) {
+	if m.dir == "" || len(sales) == 0 {
 		return nil
 	}
 	if m.file == nil {
@@ -41,8 +41,19 @@ func (m *mirror) add(sale []byte) (err error) {
 		}
 		m.lock, _ = sharedmemory.Lock(m.file.Name()) // without it, a starting edge may send these sales too
 	}
-	_, err = m.file.Write(appendRecord(nil, sale))
+	_, err = m.file.Write(recordsOf(sales))
 	return err
+}
+
+// replace leaves only some sales in the mirror. If there is no room for another file, the present one stays.
+func (m *mirror) replace(sales [][]byte) {
+	next := mirror{dir: m.dir, cluster: m.cluster}
+	if err := next.add(sales...); err != nil {
+		next.clear()
+		return
+	}
+	m.clear()
+	m.file, m.lock = next.file, next.lock
 }
 
 // clear removes the file. If that fails, its sales are sent once more, which does no harm.

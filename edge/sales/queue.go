@@ -86,10 +86,7 @@ func (q *Queue) Add(sale *feedpb.Sale) error {
 
 // write appends encoded sales to the file of new ones.
 func (q *Queue) write(sales ...[]byte) (err error) {
-	var records []byte
-	for _, sale := range sales {
-		records = appendRecord(records, sale)
-	}
+	records := recordsOf(sales)
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.size > maxWaiting {

@@ -27,6 +27,14 @@ func appendRecord(file, sale []byte) []byte {
 	return append(file, sale...)
 }
 
+// recordsOf returns the records of encoded sales.
+func recordsOf(sales [][]byte) (records []byte) {
+	for _, sale := range sales {
+		records = appendRecord(records, sale)
+	}
+	return records
+}
+
 // readRecords returns the encoded sales in a file, and how many of its bytes are damaged.
 func readRecords(file []byte) (sales [][]byte, damaged int) {
 	isInStep := true // after damage, only a checksum can tell where a record begins
