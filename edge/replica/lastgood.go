@@ -7,16 +7,26 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"suodi/control/lib/durable"
+	"suodi/edge/stall"
 	"suodi/wasm"
 )
+
+// diskPatience is how long later changes of filters wait for the disk.
+const diskPatience = 2 * time.Second
 
 // lastKnownGood stores the filter versions that were last active, also across restarts: the table
 // on disk holds what should be active, which this program may be unable to run.
 type lastKnownGood struct {
-	file    string // holds the list as JSON
-	filters []goodFilter
+	file      string // holds the list as JSON
+	filters   []goodFilter
+	isUnsaved bool // the file may hold others
+
+	guard *stall.Guard
+	// replace is durable.WriteFile, except in tests.
+	replace func(name string, data []byte, mode os.FileMode) error
 }
 
 // goodFilter is a filter version that was active.
@@ -29,7 +39,11 @@ type goodFilter struct {
 
 // openLastKnownGood reads the file. An unusable file counts as an empty one.
 func openLastKnownGood(dir string) (*lastKnownGood, error) {
-	k := &lastKnownGood{file: filepath.Join(dir, "filters.json")}
+	k := &lastKnownGood{
+		file:    filepath.Join(dir, "filters.json"),
+		guard:   stall.NewGuard(diskPatience),
+		replace: durable.WriteFile,
+	}
 	data, err := os.ReadFile(k.file)
 	if errors.Is(err, os.ErrNotExist) {
 		return k, nil
@@ -59,19 +73,17 @@ func (k *lastKnownGood) find(filter string) *goodFilter {
 	return nil
 }
 
-// save replaces the file atomically if the filters have changed.
+// save replaces the file atomically if the filters have changed, or could not be saved the last time.
 func (k *lastKnownGood) save(filters []goodFilter) error {
 	same := func(a, b goodFilter) bool { return a.Filter == b.Filter && a.Version == b.Version && a.Hash == b.Hash }
-	if slices.EqualFunc(filters, k.filters, same) {
+	if slices.EqualFunc(filters, k.filters, same) && !k.isUnsaved {
 		return nil
 	}
 	data, err := json.Marshal(filters)
 	if err != nil {
 		return err
 	}
-	if err := durable.WriteFile(k.file, data, 0o600); err != nil {
-		return err
-	}
-	k.filters = filters
-	return nil
+	err = k.guard.Do(func() error { return k.replace(k.file, data, 0o600) })
+	k.filters, k.isUnsaved = filters, err != nil
+	return err
 }
