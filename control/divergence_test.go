@@ -121,8 +121,16 @@ func TestClusterNodeWithAnotherState(t *testing.T) {
 		t.Errorf("an edge is told: %v", err)
 	}
 
-	// Its vote still counts, but only the sound node can win.
+	// It is not handed the leadership, which it would drop.
 	leader := c.leader()
+	c.awaitText(leader, "/metrics", `suodi_state_diverged{node="n3"} 1`)
+	_, text, _ := c.try(leader, "POST", "/v1/cluster/leader", `{"node":"n3"}`)
+	if !strings.Contains(text, "its state differs") {
+		t.Errorf("handing over to it: %.200s", text)
+	}
+
+	// Its vote still counts, but only the sound node can win.
+	leader = c.leader()
 	c.stop(leader)
 	if next := c.leader(); next != 1-leader {
 		t.Errorf("node %d leads", next+1)

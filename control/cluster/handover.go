@@ -2,10 +2,13 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"suodi/control/lib/repeat"
+	"suodi/raftstore"
 )
 
 const (
@@ -55,6 +58,23 @@ func isUnreached(id string, members []MemberHealth) bool {
 		}
 	}
 	return missing > voters/2
+}
+
+// transferTo transfers leadership to a voter; empty: to any. One whose state is known to differ would accept it and
+// then ask for no votes, which leaves the cluster without a leader until the others notice.
+func (n *Node) transferTo(ctx context.Context, id string) error {
+	isDiverged := n.examined.Load().diverged
+	if isDiverged[id] {
+		return fmt.Errorf("node %s: %s", id, ErrDiverged.Error()) // Wrapped, it would mean this node.
+	}
+	hasDiverged := func(m raftstore.Member) bool { return m.Voter && isDiverged[m.ID] }
+	if id != "" || !slices.ContainsFunc(n.others(), hasDiverged) {
+		return n.store.Lead(ctx, id)
+	}
+	if !n.transferToFitVoter(ctx, n.Health(ctx), "it was asked to") {
+		return errors.New("no other voter is fit to lead")
+	}
+	return nil
 }
 
 // transferToFitVoter transfers leadership to the first voter among members that could lead, and accepts it.

@@ -176,7 +176,7 @@ func (s *peerService) remove(ctx context.Context, id string) error {
 		}
 	}
 	if id == s.id { // the next leader removes this node
-		if err := s.store.Lead(ctx, ""); err != nil {
+		if err := s.transferTo(ctx, ""); err != nil {
 			return fmt.Errorf("%w: node %s is the leader and cannot transfer leadership: %w", peer.ErrInvalid, id, err)
 		}
 		return raftstore.ErrNotLeader
@@ -236,7 +236,7 @@ func (s *peerService) lead(ctx context.Context, id string) error {
 			return fmt.Errorf("%w: %w", peer.ErrInvalid, err)
 		}
 	}
-	if err := s.store.Lead(ctx, id); err != nil {
+	if err := s.transferTo(ctx, id); err != nil {
 		return fmt.Errorf("%w: cannot transfer leadership: %w", peer.ErrInvalid, err)
 	}
 	return nil

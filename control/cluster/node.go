@@ -315,7 +315,7 @@ func (n *Node) HandOver() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
-	if err := n.store.Lead(ctx, ""); err != nil {
+	if err := n.transferTo(ctx, ""); err != nil {
 		n.logger.Warn("cannot transfer leadership", "error", err)
 		return
 	}
