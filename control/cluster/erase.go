@@ -27,7 +27,7 @@ const (
 func (n *Node) KeepLogFor(needs func(index uint64) bool) { n.backupsNeed.Store(&needs) }
 
 func (n *Node) lastForgetting() (index uint64, err error) {
-	err = n.View(func(v *raftstore.View) (err error) {
+	err = withView(n.store.View, func(v *raftstore.View) (err error) { // A node whose state differs must erase, too.
 		index, err = state.LastForgetting(v)
 		return err
 	})

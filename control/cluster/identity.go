@@ -235,8 +235,9 @@ func (n *Node) serveIdentity(ctx context.Context) {
 		})
 	})
 	n.serving.Go(func() {
+		revocations := admission.State{Backend: unverified{n}}
 		for ctx.Err() == nil {
-			if err := admissions.FollowRevoked(ctx, n.store, keys); err != nil && ctx.Err() == nil {
+			if err := revocations.FollowRevoked(ctx, n.store, keys); err != nil && ctx.Err() == nil {
 				logger.Warn("cannot read revoked certificates, retrying", "error", err)
 			}
 			select {

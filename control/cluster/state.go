@@ -87,6 +87,14 @@ func (n *Node) OpenView() (*raftstore.View, error) {
 	return n.store.View()
 }
 
+// unverified is a node that reads its state even while that is known to be wrong. Such a node still votes and stores
+// entries, so it must go on refusing the certificates that were revoked.
+type unverified struct{ *Node }
+
+func (u unverified) ReadLocal(_ context.Context, read func(raftstore.Reader) error) error {
+	return withView(u.store.View, func(v *raftstore.View) error { return read(v) })
+}
+
 // WaitNext waits until this node has applied an entry after the given index.
 func (n *Node) WaitNext(ctx context.Context, applied uint64) error {
 	_, err := n.store.Next(ctx, applied)
