@@ -25,6 +25,8 @@ type comparer struct {
 
 	mu   sync.Mutex // held during a comparison
 	from []byte     // where the next stretch of keys begins
+	// unsaved is set while the verdict's file does not have the last verdict.
+	unsaved bool
 }
 
 // newComparer continues from the verdict that the node has saved. The only voter has no majority against it.
@@ -85,17 +87,30 @@ func (c *comparer) accept(v verdict) {
 	if divergence != nil {
 		n.feed.DisconnectAll(divergence)
 	}
-	if before.Agreement == v.Agreement || before.Agreement == unproven && v.Agreement == agreed {
+	if before.Agreement != v.Agreement && (before.Agreement != unproven || v.Agreement != agreed) {
+		c.unsaved = true
+		c.log(v)
+	}
+	if !c.unsaved {
 		return
 	}
 	if err := v.save(n.config.Dir); err != nil {
-		n.logger.Warn("cannot save the result of comparing states", "error", err)
+		n.logger.Warn("cannot save the result of comparing states, retrying", "error", err)
+		return
 	}
-	switch v.Agreement {
-	case diverged:
-		n.logger.Error("this node's state is wrong", "error", divergence)
-	case disputed:
+	c.unsaved = false
+}
+
+// log reports a verdict that is not the one before.
+func (c *comparer) log(v verdict) {
+	n := c.node
+	switch {
+	case v.Agreement == diverged:
+		n.logger.Error("this node's state is wrong", "error", v.divergence(n.id))
+	case v.Agreement == disputed:
 		n.logger.Error("this node's state may be wrong", "error", v.dispute())
+	case n.IsOnlyVoter():
+		n.logger.Warn("this node's state differed from others', and now counts as right only because it is the only voter")
 	default:
 		n.logger.Info("this node's state is the majority's again")
 	}

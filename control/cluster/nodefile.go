@@ -55,11 +55,16 @@ type nodeFile struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// checksum returns what the field Checksum should be.
-func (f nodeFile) checksum() string {
-	f.Checksum = ""
-	data, _ := json.Marshal(f) // It has only strings and numbers.
-	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(data))
+// checksumOf returns what the field Checksum of a file should be. It covers fields that this program does not know as
+// well, so that a node can go back from a newer one.
+func checksumOf(data []byte) (string, error) {
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(data, &fields); err != nil {
+		return "", err
+	}
+	delete(fields, "checksum")
+	sorted, err := json.Marshal(fields)
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(sorted)), err
 }
 
 // parseNodeFile returns an error if the content is not what a node has written.
@@ -68,10 +73,14 @@ func parseNodeFile(data []byte) (*nodeFile, error) {
 	if err := json.Unmarshal(data, f); err != nil {
 		return nil, err
 	}
-	if f.Checksum != "" && f.Checksum != f.checksum() || f.NodeID == "" || f.Incarnation == "" {
-		return nil, errors.New("its content does not match its checksum")
+	if f.NodeID == "" || f.Incarnation == "" {
+		return nil, errors.New("it does not say which node it belongs to")
 	}
-	return f, nil
+	checksum, err := checksumOf(data)
+	if err == nil && f.Checksum != "" && f.Checksum != checksum {
+		err = errors.New("its content does not match its checksum")
+	}
+	return f, err
 }
 
 // readNodeFile returns nil if the directory has no node file.
@@ -114,7 +123,13 @@ var errRestoring = errors.New("restoring a backup into this folder was interrupt
 
 func (f *nodeFile) write(dir string) error {
 	f.Format = nodeFileFormat
-	f.Checksum = f.checksum()
+	fields, err := json.Marshal(f)
+	if err != nil {
+		return err
+	}
+	if f.Checksum, err = checksumOf(fields); err != nil {
+		return err
+	}
 	data, err := json.MarshalIndent(f, "", "  ")
 	if err != nil {
 		return err
