@@ -8,8 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"suodi/control/lib/damagetest"
@@ -158,4 +160,34 @@ func TestDamagedLedgerReportsNothingWrong(t *testing.T) {
 			}
 		}
 	}
+}
+
+// restorable is a control plane whose epoch can change.
+type restorable struct {
+	leasetest.Lender
+	epoch atomic.Uint32
+}
+
+func (r *restorable) Epoch() uint32 { return r.epoch.Load() }
+
+func TestReportDoesNotWaitForCompaction(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		lender := &restorable{}
+		leases := lease.NewProbe(dir, lender)
+		for n := range uint64(1100) {
+			check(t, leases.Ledger().Record("a", 7, n+1))
+		}
+		begun, resume := leases.Ledger().SlowDisk()
+		stop := leases.Start()
+		<-begun
+		lender.epoch.Store(2)
+		time.Sleep(20 * time.Second)
+		if got := lender.Returned(); len(got) != 1 || got[0].GetNext() != 1100 {
+			t.Errorf("the restored control plane gets %v, want 1100 visits of one link", got)
+		}
+		resume()
+		stop()
+	})
 }

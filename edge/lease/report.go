@@ -2,15 +2,18 @@ package lease
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"suodi/control/lib/repeat"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/edge/stall"
 )
 
 // reportTimeout is how long reporting the visits of earlier epochs may take: half of what control planes wait for it.
 const reportTimeout = 30 * time.Second
+
+// compactionPatience is how long a compaction of the ledger may delay the next report, or the end of the edge.
+const compactionPatience = 2 * time.Second
 
 // LoadLedger reads what earlier processes have handed out. It must be called before Run, by the process that holds the
 // directory.
@@ -43,14 +46,23 @@ func (s *Leases) recordGranted(batch []*countedLink, replies []*feedpb.Lease, no
 
 // keepLedger reports the ledger whenever that is needed, and keeps it short, until ctx ends.
 func (s *Leases) keepLedger(ctx context.Context) {
+	compactions := stall.NewGuard(compactionPatience)
 	repeat.NowAndEvery(ctx, renewEvery, func() {
 		if err := s.reportLedger(ctx); err != nil {
 			s.config.Logger.Warn("cannot report served visits to the restored control plane yet", "error", err)
 		}
-		if err := errors.Join(s.ledger.record(), s.ledger.compact()); err != nil {
-			s.config.Logger.Warn("cannot write the ledger of served visits", "error", err)
-		}
+		s.noteWriteError(s.ledger.record())
+		_ = compactions.Do(func() error { // one that takes longer goes on by itself
+			s.noteWriteError(s.ledger.compact())
+			return nil
+		})
 	})
+}
+
+func (s *Leases) noteWriteError(err error) {
+	if err != nil {
+		s.config.Logger.Warn("cannot write the ledger of served visits", "error", err)
+	}
 }
 
 // reportLedger tells the control plane of a new epoch what was handed out in earlier ones.
