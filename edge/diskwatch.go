@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -28,14 +29,34 @@ type diskWatch struct {
 	isUnreadable atomic.Bool               // links that are not in memory cannot be read
 }
 
-// watchDisk checks the disk until ctx ends.
+// watchDisk checks the disk until ctx ends. Reads and writes can fail without each other.
 func (s *Server) watchDisk(ctx context.Context) {
-	writes, reads := stall.NewGuard(diskHangsAfter), stall.NewGuard(diskCheckEvery)
+	var watching sync.WaitGroup
+	watching.Go(func() { s.watchReads(ctx) })
+	s.watchWrites(ctx)
+	watching.Wait()
+}
+
+func (s *Server) watchReads(ctx context.Context) {
+	reads := stall.NewGuard(diskHangsAfter)
+	repeat.Every(ctx, diskCheckEvery, func() {
+		err := reads.Do(s.table.CheckReadable)
+		wasUnreadable := s.disk.isUnreadable.Swap(err != nil)
+		switch {
+		case err != nil && !wasUnreadable:
+			s.config.Logger.Error("cannot read links that are not in memory", "dir", s.config.Dir, "error", err)
+		case err == nil && wasUnreadable:
+			s.config.Logger.Info("links can be read again", "dir", s.config.Dir)
+		}
+	})
+}
+
+func (s *Server) watchWrites(ctx context.Context) {
+	writes := stall.NewGuard(diskHangsAfter)
 	repeat.Every(ctx, diskCheckEvery, func() {
 		began := time.Now()
 		// Other errors are reported by the parts that they affect.
 		hangs := errors.Is(writes.Do(s.writeDiskCheck), stall.ErrStalled)
-		s.disk.isUnreadable.Store(hangs && reads.Do(s.table.CheckReadable) != nil)
 		since := s.disk.hangsSince.Load()
 		switch {
 		case hangs && since == nil:

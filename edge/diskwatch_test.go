@@ -134,3 +134,35 @@ func TestNotStaleAfterHandingOver(t *testing.T) {
 		}
 	})
 }
+
+// Writes may end in a cache while reads hang or fail.
+func TestEdgeThatCanWriteButNotReadIsNotReady(t *testing.T) {
+	t.Parallel()
+	for name, read := range map[string]func(*hangingDisk) error{
+		"hangs": func(d *hangingDisk) error { return d.step("") },
+		"fails": func(*hangingDisk) error { return errors.New("input/output error") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			synctest.Test(t, func(t *testing.T) {
+				disk := &hangingDisk{thawed: make(chan struct{})}
+				step := func(name string) error {
+					if name != "read segment" || !disk.isFrozen.Load() {
+						return nil
+					}
+					return read(disk)
+				}
+				server := newSiteWith(t, func(c *edge.Config) { c.Dir, c.Step = dir, step })
+				defer server.WatchDisk()()
+				time.Sleep(time.Second / 2)
+				evictTable(t, dir)
+				disk.isFrozen.Store(true)
+				time.Sleep(10 * time.Second)
+				expectReady(t, server, http.StatusServiceUnavailable, "links that are not in memory cannot be read")
+				disk.thaw()
+				time.Sleep(2 * time.Second)
+				expectReady(t, server, http.StatusOK, "ready")
+			})
+		})
+	}
+}

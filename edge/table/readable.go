@@ -3,7 +3,7 @@ package table
 import "os"
 
 // CheckReadable reads a page of the segment that is not in memory, if there is one, and so waits for the disk as the
-// look-up of a link on that page would.
+// look-up of a link on that page would. A page that cannot be read is damage, as it is for a look-up.
 func (t *Table) CheckReadable() error {
 	s, done := t.reading()
 	defer done()
@@ -18,5 +18,8 @@ func (t *Table) CheckReadable() error {
 		return err
 	}
 	_, err := s.segment.file.ReadAt(make([]byte, 1), int64(page)*int64(os.Getpagesize()))
+	if err != nil {
+		t.damaged(s.segment, damage("cannot read it: %v", err))
+	}
 	return err
 }
