@@ -169,7 +169,7 @@ func (t *Table) End(revision link.Revision) error {
 	}
 	c := newContents(b, t.config.Logger)
 	c.digests, c.state.gaps = &s.sums, t.contents.state.gaps
-	t.replaceSegment(c)
+	t.prune(t.replaceSegment(c))
 	return nil
 }
 
@@ -212,8 +212,8 @@ func (t *Table) replaceLog(log *logFile) {
 	t.log = log
 }
 
-// replaceSegment installs contents with another segment.
-func (t *Table) replaceSegment(c *contents) {
+// replaceSegment installs contents with another segment. The mutex is held.
+func (t *Table) replaceSegment(c *contents) neededFiles {
 	if err := t.config.Step("swap segment"); err != nil {
 		t.config.Logger.Error("injected failure ignored: the segment is already in use", "error", err)
 	}
@@ -225,13 +225,18 @@ func (t *Table) replaceSegment(c *contents) {
 		previous = old.generation
 		t.retired = append(t.retired, old)
 	}
+	t.maintainer.notify()
+	return neededFiles{current: c.state.segment.generation, previous: previous, next: t.next}
+}
+
+// prune removes the files that a new segment has made obsolete. It does not need the mutex.
+func (t *Table) prune(needed neededFiles) {
 	if err := t.config.Step("prune"); err != nil {
 		return // injected by a test
 	}
-	if err := t.dir.prune(c.state.segment.generation, previous); err != nil {
+	if err := t.dir.prune(needed); err != nil {
 		t.config.Logger.Warn("cannot remove old table files", "error", err)
 	}
-	t.maintainer.notify()
 }
 
 // Delta applies a change. The caller has checked that it follows Held.

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"suodi/control/protocol/link"
+	"suodi/edge/stall"
 )
 
 // maxChanges is the most bytes of changes that are kept before they are compacted: every start
@@ -69,7 +71,11 @@ func (t *Table) freeze() error {
 		return nil
 	}
 	c := t.contents
-	log, err := createLog(t.dir.logPath(t.next), logStart{generation: t.next, cluster: c.cluster, revision: c.revision}, t.config.Step)
+	path, start := t.dir.logPath(t.next), logStart{generation: t.next, cluster: c.cluster, revision: c.revision}
+	log, err := stall.Get(t.guard, func() (*logFile, error) { return createLog(path, start, t.config.Step) }, discardLog)
+	if errors.Is(err, stall.ErrStalled) { // the file may still be created and removed
+		t.next++
+	}
 	if err != nil {
 		return fmt.Errorf("create log: %w", err)
 	}
@@ -84,30 +90,44 @@ func (t *Table) freeze() error {
 	return nil
 }
 
-// build writes the segment and installs it.
+// discardLog removes a log that was created too late. If it stays, the next start takes the table for incomplete.
+func discardLog(late *logFile) { _ = errors.Join(late.close(), os.Remove(late.path)) }
+
+// build writes the segment and installs it. It waits for the disk without the mutex, so that changes do not.
 func (t *Table) build(f *compaction) error {
 	b, err := t.write(f)
 	if err != nil {
 		return err
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.compaction != f || t.closed { // replaced by a snapshot, or the segment was quarantined
-		return errors.Join(b.release(), os.Remove(b.path))
-	}
 	if err := t.rename(b); err != nil {
 		return errors.Join(err, b.release())
+	}
+	needed, isInstalled := t.installCompacted(f, b)
+	if !isInstalled { // the snapshot's generation is higher, so no start prefers this file
+		return errors.Join(b.release(), t.dir.remove(filepath.Base(b.path)))
+	}
+	t.prune(needed)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.compaction = nil
+	t.counts.compactions.Add(1)
+	t.counts.note(t)
+	return nil
+}
+
+// installCompacted makes the segment of a compaction the current one, unless a snapshot has replaced its contents.
+func (t *Table) installCompacted(f *compaction, b *segment) (needed neededFiles, isInstalled bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.compaction != f || t.closed {
+		return needed, false
 	}
 	c := *t.contents
 	s := *c.state
 	s.segment, s.frozen = b, nil
 	c.state = &s
 	t.setUnsaved(t.log.broken)
-	t.replaceSegment(&c)
-	t.compaction = nil
-	t.counts.compactions.Add(1)
-	t.counts.note(t)
-	return nil
+	return t.replaceSegment(&c), true
 }
 
 // write writes the segment of a compaction.

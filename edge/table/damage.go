@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"suodi/control/protocol/link"
+	"suodi/edge/stall"
 )
 
 // maxDamagedBuckets is how many buckets of a segment may have damaged entries. With more, it is not
@@ -94,7 +95,12 @@ func (t *Table) checkFiles() {
 	if b == nil || t.closed {
 		return
 	}
-	info, err := b.file.Stat()
+	info, err := stall.Get(t.guard, func() (os.FileInfo, error) {
+		if err := t.config.Step("check files"); err != nil {
+			return nil, err
+		}
+		return b.file.Stat()
+	}, nil)
 	if err == nil && info.Size() < int64(len(b.data)) {
 		t.damaged(b, damage("truncated to %d of %d bytes", info.Size(), b.size))
 		return
@@ -103,12 +109,21 @@ func (t *Table) checkFiles() {
 		return
 	}
 	if t.log.broken == nil {
-		t.log.broken = checkSize(t.log.path, t.log.size)
+		t.log.broken = t.checkSizeInTime(t.log.path, t.log.size)
 	}
 	// All links can still be read, so a compaction saves them again.
-	if err := errors.Join(checkSize(b.path, b.size), t.log.broken); err != nil {
+	if err := errors.Join(t.checkSizeInTime(b.path, b.size), t.log.broken); err != nil {
 		t.saveFailed(err)
 	}
+}
+
+// checkSizeInTime is checkSize for the holder of the mutex. A disk that hangs says nothing about the file.
+func (t *Table) checkSizeInTime(path string, size int64) error {
+	err := t.guard.Do(func() error { return checkSize(path, size) })
+	if errors.Is(err, stall.ErrStalled) {
+		return nil
+	}
+	return err
 }
 
 func checkSize(path string, size int64) error {

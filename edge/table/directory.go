@@ -99,21 +99,27 @@ func generationOf(name, prefix, suffix string) (uint64, bool) {
 	return g, err == nil
 }
 
-// prune removes files that are needed neither by the segment of a generation
-// nor by the previous one, which is kept as a fallback.
-func (d *directory) prune(generation, previous uint64) error {
+// neededFiles are the generations whose segments are kept.
+type neededFiles struct {
+	current  uint64
+	previous uint64 // the fallback
+	next     uint64 // this one and later ones may be installed while files are removed
+}
+
+// prune removes the other segments, and the logs that only they need.
+func (d *directory) prune(needed neededFiles) error {
 	segments, logs, err := d.list()
 	if err != nil {
 		return err
 	}
 	var errs []error
 	for _, g := range segments {
-		if g != generation && g != previous {
+		if g != needed.current && g != needed.previous && g < needed.next {
 			errs = append(errs, os.Remove(d.segmentPath(g)))
 		}
 	}
 	for _, g := range logs {
-		if g < previous {
+		if g < needed.previous {
 			errs = append(errs, os.Remove(d.logPath(g)))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -124,5 +125,44 @@ func TestMemoryIsBounded(t *testing.T) {
 	}
 	if destination(tab, "99") != long || tab.Links() != 100 {
 		t.Errorf("%d links", tab.Links())
+	}
+}
+
+// Wherever the maintainer finds the disk hanging, changes are applied, and are saved afterwards.
+func TestChangesArriveWhileTheMaintainerHangs(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"check files", "create log", "rename segment", "sync directory", "prune"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var isFrozen atomic.Bool
+			hangs, thawed := make(chan struct{}), make(chan struct{})
+			noteHang, thaw := sync.OnceFunc(func() { close(hangs) }), sync.OnceFunc(func() { close(thawed) })
+			defer thaw()
+			config := table.Config{Dir: t.TempDir(), RewriteBytes: 1, RetryEvery: 10 * time.Millisecond}
+			tab := open(t, table.WithStep(config, func(step string) error {
+				if step == name && isFrozen.Load() {
+					noteHang()
+					<-thawed
+				}
+				return nil
+			}))
+			snapshot(t, tab, 1, put(t, 1, "a", "https://a.example/"))
+			isFrozen.Store(true)
+			delta(t, tab, 2, put(t, 2, "b", "https://b.example/"+strings.Repeat("x", 1900)))
+			<-hangs
+			giveUp := time.AfterFunc(20*time.Second, thaw)
+			delta(t, tab, 3, put(t, 3, "c", "https://c.example/"))
+			if !giveUp.Stop() {
+				t.Error("the change has waited for the disk")
+			}
+			thaw()
+			compacted(t, tab, 0)
+			settled(t, tab)
+			want := stateOf(tab)
+			closeTable(t, tab)
+			if got := stateOf(open(t, config)); !reflect.DeepEqual(got, want) {
+				t.Errorf("reopened: %+v\nwant %+v", got, want)
+			}
+		})
 	}
 }
