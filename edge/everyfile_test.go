@@ -34,6 +34,12 @@ var edgeFiles = []string{
 	"visits.jsonl",
 }
 
+// The table's files that exist only for a while have tests of their own, because they change what an edge answers.
+var (
+	gapsFile      = "table/incomplete"
+	snapshotFiles = []string{"table/snapshot.state", "table/snapshot.tmp"}
+)
+
 // moves is how often the link /moving changes its destination.
 const moves = 100
 
@@ -79,16 +85,16 @@ func fileLike(t *testing.T, dir, pattern string) string {
 	return ""
 }
 
-// copyOf copies a data directory, and checks that it has no other kinds of files than edgeFiles.
+// copyOf copies a data directory, and checks that it has no other kinds of files than those above.
 func copyOf(t *testing.T, dir string) string {
 	t.Helper()
-	to := t.TempDir()
+	to, known := t.TempDir(), slices.Concat(edgeFiles, snapshotFiles, []string{gapsFile})
 	check(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return os.MkdirAll(filepath.Join(to, name), 0o700)
 		}
 		data, err := os.ReadFile(filepath.Join(dir, name))
-		isKnown := slices.ContainsFunc(edgeFiles, func(pattern string) bool {
+		isKnown := slices.ContainsFunc(known, func(pattern string) bool {
 			matches, _ := filepath.Match(pattern, name)
 			return matches
 		})
@@ -131,17 +137,30 @@ func TestClusterEveryFileOfAnEdgeDamaged(t *testing.T) {
 		if strings.HasPrefix(pattern, "table/") {
 			rounds = 4
 		}
-		random := rand.New(rand.NewPCG(uint64(number), 0))
-		for _, kind := range slices.Repeat(damagetest.Kinds(), rounds) {
-			t.Run(pattern+" "+string(kind), func(t *testing.T) {
-				dir := copyOf(t, whole)
-				file := fileLike(t, dir, pattern)
-				damage, err := damagetest.Apply(file, kind, random)
-				check(t, err)
-				t.Log(damage)
-				expectRightOrNamed(t, dir, file)
-			})
-		}
+		damageCopies(t, whole, pattern, rounds, uint64(number), expectRightOrNamed)
+	}
+	receiving := withUnfinishedSnapshot(t, whole)
+	for number, pattern := range snapshotFiles {
+		damageCopies(t, receiving, pattern, 2, uint64(number), expectSnapshotRightOrRefused)
+	}
+	damageCopies(t, withGaps(t, whole), gapsFile, 4, 0, expectGapsUntilFilled)
+}
+
+// damageCopies damages a file in copies of a data directory, some rounds in each way.
+func damageCopies(
+	t *testing.T, whole, pattern string, rounds int, seed uint64, expect func(t *testing.T, dir, file string),
+) {
+	t.Helper()
+	random := rand.New(rand.NewPCG(seed, 0))
+	for _, kind := range slices.Repeat(damagetest.Kinds(), rounds) {
+		t.Run(pattern+" "+string(kind), func(t *testing.T) {
+			dir := copyOf(t, whole)
+			file := fileLike(t, dir, pattern)
+			damage, err := damagetest.Apply(file, kind, random)
+			check(t, err)
+			t.Log(damage)
+			expect(t, dir, file)
+		})
 	}
 }
 

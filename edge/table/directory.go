@@ -3,6 +3,7 @@ package table
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"slices"
@@ -140,19 +141,28 @@ func (d *directory) quarantine(generation uint64) error {
 // the directory does.
 func (d *directory) writeGaps(note gapsNote) error {
 	if note.missing {
-		return os.WriteFile(d.file(gapsName), []byte(note.completeAt.String()), 0o600)
+		return os.WriteFile(d.file(gapsName), []byte(gapsText(note.completeAt)), 0o600)
 	}
 	return d.remove(gapsName)
 }
 
-// readGaps returns what writeGaps recorded.
-func (d *directory) readGaps() gapsNote {
+// gapsText returns a revision with its checksum: with a wrong digit, links would be served too early, or never.
+func gapsText(completeAt link.Revision) string {
+	return fmt.Sprintf("%s %08x", completeAt, crc32.Checksum([]byte(completeAt.String()), castagnoli))
+}
+
+// readGaps returns what writeGaps recorded. Without a right checksum, the revision is not known.
+func (d *directory) readGaps() (note gapsNote, isWhole bool) {
 	text, err := os.ReadFile(d.file(gapsName))
 	if err != nil {
-		return gapsNote{}
+		return gapsNote{}, true
 	}
-	completeAt, _ := link.ParseRevision(string(text)) // torn: not known
-	return gapsNote{missing: true, completeAt: completeAt}
+	revision, _, _ := strings.Cut(string(text), " ")
+	completeAt, _ := link.ParseRevision(revision) // the checksum decides
+	if gapsText(completeAt) != string(text) {
+		return gapsNote{missing: true}, false
+	}
+	return gapsNote{missing: true, completeAt: completeAt}, true
 }
 
 // remove removes a file if it exists.

@@ -38,7 +38,8 @@
 //	snapshot.tmp        a segment being received from the feed
 //	snapshot.state      how much of it was received, for the next start to resume
 //	incomplete          exists while the files hold less than the table once
-//	                    held: any link may be out of date
+//	                    held: any link may be out of date. Its text is the revision
+//	                    that ends this, a space, and that revision's CRC in hex
 //	table.lock          locked by the process that uses the directory
 //
 // Numbers are little-endian, CRCs CRC-32C (Castagnoli), unlisted bytes zero.

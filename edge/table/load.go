@@ -25,7 +25,11 @@ func load(d *directory, config Config) (*loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &loaded{next: 1, gaps: d.readGaps()}
+	gaps, isWhole := d.readGaps()
+	if !isWhole {
+		config.Logger.Warn("cannot tell which changes are missing, waiting for all of them", "file", d.file(gapsName))
+	}
+	l := &loaded{next: 1, gaps: gaps}
 	for _, g := range append(slices.Clone(segments), logs...) {
 		l.next = max(l.next, g+1)
 	}

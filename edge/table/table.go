@@ -119,7 +119,7 @@ func (t *Table) adopt(l *loaded) {
 		t.config.Logger.Error("damaged table file quarantined", "error", reason)
 	}
 	t.contents, t.log, t.next = l.contents, l.log, max(t.next, l.next)
-	noted := t.dir.readGaps()
+	noted, _ := t.dir.readGaps() // load has reported damage
 	t.contents.state.gaps, t.completeAt, t.noted = l.gaps.missing, l.gaps.completeAt, &noted
 	t.setUnsaved(nil)
 	if t.log != nil && t.log.broken != nil {
