@@ -36,6 +36,7 @@ type collector struct {
 	lost    uint64      // clicks that were lost before rows began
 
 	synced time.Time // when clicks were last synced to disk
+	hungAt time.Time // when the disk was found to hang; zero: it does not
 	sentAt time.Time // when the control plane last had received all windows
 
 	questions chan question
@@ -112,6 +113,23 @@ func (c *collector) finish() (err error) {
 	return err
 }
 
+// leave lets go of the segments without removing them.
+func (c *collector) leave() (err error) {
+	held := c.read
+	for s := c.segment; s != nil; s = s.next.Load() {
+		held = append(held, s)
+	}
+	for _, s := range held {
+		if s.copy.file != nil {
+			err = errors.Join(err, s.copy.file.Close())
+		}
+		if !s.isFreed {
+			err = errors.Join(err, s.release())
+		}
+	}
+	return err
+}
+
 // isDone reports whether all clicks of sealed segments are read.
 func (c *collector) isDone() bool {
 	return c.segment.next.Load() == nil && (c.at >= c.segment.end.Load() || c.segment.faulted.Load())
@@ -163,6 +181,29 @@ func (c *collector) sync() {
 		c.recorder.config.Logger.Warn("cannot sync clicks to disk, a power failure would lose them", "error", err)
 	}
 	c.synced = time.Now()
+	switch {
+	case !c.recorder.spool.guard.IsStalled():
+		c.hungAt = time.Time{}
+	case c.hungAt.IsZero():
+		c.hungAt = c.synced
+	}
+}
+
+// checkDisk syncs even without new clicks, so that the guard knows whether the disk hangs.
+func (c *collector) checkDisk() {
+	c.segment.copy.hasOldHead = true
+	c.sync()
+}
+
+// waitsForDisk reports whether the window stays open because the disk hangs: its segments would outlive the process,
+// but its sums would not. It does for the length of the longest window, from its start or that of the hang if later.
+func (c *collector) waitsForDisk() bool {
+	if c.offline.Load() && c.number > c.recorder.spool.end { // the sums would stay in memory for long
+		c.checkDisk()
+	}
+	isYoung := c.recorder.config.Now().Sub(c.begun) < clicks.MaxWindow
+	isNewHang := c.hungAt.IsZero() || time.Since(c.hungAt) < clicks.MaxWindow
+	return c.recorder.spool.guard.IsStalled() && (isYoung || isNewHang)
 }
 
 // pause yields to visits, and syncs the clicks that they write in the meantime: with many links,
@@ -184,8 +225,8 @@ func (c *collector) isOver() bool {
 	if now.Before(c.ends) {
 		return c.ends.Sub(now) > c.length() // windows became shorter, or the clock was set back
 	}
-	if c.recorder.spool.guard.IsStalled() && now.Sub(c.begun) < clicks.MaxWindow {
-		return false // its segments would outlive the process, but its sums would not
+	if c.waitsForDisk() {
+		return false
 	}
 	next := c.nextEnd()
 	if float64(max(c.most, c.adder.sums())) <= maxSums*now.Sub(c.begun).Seconds() || next.Sub(c.begun) > clicks.MaxWindow {

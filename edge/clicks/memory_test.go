@@ -115,17 +115,7 @@ func TestKilledWhileTheDiskHangs(t *testing.T) {
 		stop()
 		check(t, r.Abandon())
 		disk.thaw()
-
-		s.answer(func() (bool, bool) { return false, false })
-		r = recorder(t, clicks.Config{Dir: dir, Upstream: s})
-		r.Turn(t.Context())
-		check(t, r.Close())
-		if got := s.total(ofDomain).People; got != recorded {
-			t.Errorf("%d of %d clicks are counted", got, recorded)
-		}
-		if left := namesIn(t, sharedMemoryOf(t, dir), "*"); len(left) > 0 {
-			t.Errorf("%q are left in shared memory", left)
-		}
+		expectCountedByNext(t, dir, s, recorded)
 	})
 }
 
@@ -233,4 +223,70 @@ func TestJournalIsNotRemovedUnderItsWindow(t *testing.T) {
 		t.Errorf("%+v, want one unsent click", stats)
 	}
 	check(t, r.Close())
+}
+
+// expectCountedByNext starts the next process with a working control plane.
+func expectCountedByNext(t *testing.T, dir string, s *state, recorded uint64) {
+	t.Helper()
+	s.answer(func() (bool, bool) { return false, false })
+	r := recorder(t, clicks.Config{Dir: dir, Upstream: s})
+	r.Turn(t.Context())
+	check(t, r.Close())
+	if got := s.total(ofDomain).People; got != recorded {
+		t.Errorf("%d of %d clicks are counted", got, recorded)
+	}
+	if left := namesIn(t, sharedMemoryOf(t, dir), "*"); len(left) > 0 {
+		t.Errorf("%q are left in shared memory", left)
+	}
+}
+
+func TestStoppedWhileTheDiskHangs(t *testing.T) {
+	t.Parallel()
+	for name, isDown := range map[string]bool{"with a control plane": false, "without one": true} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			synctest.Test(t, func(t *testing.T) {
+				s, disk := newState(), &hangingDisk{}
+				r, stop := open(t, clicks.Config{Dir: dir, Upstream: s, Step: disk.step, SegmentSize: 256 << 10})
+				recorded := recordFor(r, 2500*time.Millisecond)
+				disk.freeze()
+				s.answer(func() (bool, bool) { return isDown, isDown })
+				recorded += recordFor(r, 5*time.Second)
+				stop()
+				check(t, r.Close())
+				disk.thaw()
+				if got := s.total(ofDomain).People; !isDown && got != recorded {
+					t.Errorf("%d of %d clicks are sent at the end", got, recorded)
+				}
+				expectCountedByNext(t, dir, s, recorded)
+			})
+		})
+	}
+}
+
+// Without a control plane windows last a minute, and the disk may begin to hang at the end of one.
+func TestKilledAfterAShortHangInALongWindow(t *testing.T) {
+	t.Parallel()
+	for name, visited := range map[string]time.Duration{"with visits": 5 * time.Second, "without": 0} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			synctest.Test(t, func(t *testing.T) {
+				s, disk := newState(), &hangingDisk{}
+				s.answer(func() (bool, bool) { return true, true })
+				time.Sleep(30 * time.Second) // so that segments do not end together with windows
+				r, stop := open(t, clicks.Config{Dir: dir, Upstream: s, Step: disk.step, SegmentSize: 256 << 10})
+				recorded := recordFor(r, 5*time.Second)
+				time.Sleep(70 * time.Second)
+				recorded += recordFor(r, 2*time.Second)
+				time.Sleep(3 * time.Second)
+				disk.freeze()
+				recorded += recordFor(r, visited)
+				time.Sleep(30 * time.Second)
+				stop()
+				check(t, r.Abandon())
+				disk.thaw()
+				expectCountedByNext(t, dir, s, recorded)
+			})
+		})
+	}
 }

@@ -343,9 +343,31 @@ func (r *Recorder) Close() (err error) {
 		for s := r.active.Load(); s != nil; s = s.next.Load() {
 			s.seal()
 		}
+		if r.isCutOff() {
+			err = r.leaveSegments()
+			return
+		}
 		err = errors.Join(r.collector.finish(), r.removeMemory(), r.shipper.finish(), r.closeDisk())
 	})
 	return err
+}
+
+// isCutOff reports whether only shared memory can keep the last clicks: the disk hangs, and the control plane does not
+// answer. The next process looks there only for spools that have a directory.
+func (r *Recorder) isCutOff() bool {
+	if r.memory == nil || !r.spool.hasDirectory() {
+		return false
+	}
+	r.collector.checkDisk()
+	return r.spool.guard.IsStalled() && !r.shipper.reachesUpstream()
+}
+
+// leaveSegments leaves the segments to the next process, as a kill does.
+func (r *Recorder) leaveSegments() error {
+	r.config.Logger.Warn("neither disk nor control plane takes the last clicks, leaving them to the next start",
+		"dir", r.memory.path)
+	// Shared memory is unlocked first: whoever takes over the spool must get it too.
+	return errors.Join(r.collector.leave(), r.memory.lock.Close(), r.shipper.leave(), r.closeDisk())
 }
 
 func (r *Recorder) removeMemory() error {

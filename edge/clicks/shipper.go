@@ -75,11 +75,31 @@ func (s *shipper) finish() (err error) {
 	defer cancel()
 	s.sendAll(ctx)
 	for _, spool := range s.all() {
-		s.recorder.lose(spool.unnoticedLoss(), "the edge stops and cannot write them to disk")
+		s.recorder.lose(spool.unnoticedLoss(), lostAtStop)
 		_ = spool.removeIfEmpty() // else the next process does
 		err = errors.Join(err, spool.close())
 	}
 	return err
+}
+
+const lostAtStop = "the edge stops and cannot write them to disk"
+
+// leave unlocks the directories, and keeps even empty ones.
+func (s *shipper) leave() (err error) {
+	for _, spool := range s.all() {
+		s.recorder.lose(spool.unnoticedLoss(), lostAtStop)
+		err = errors.Join(err, spool.close())
+	}
+	return err
+}
+
+// reachesUpstream sends what is due, and reports whether the control plane has answered, which it is asked in any case.
+func (s *shipper) reachesUpstream() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), finishTime)
+	defer cancel()
+	s.recheck()
+	s.sendAll(ctx)
+	return !s.recorder.collector.offline.Load()
 }
 
 // sendAll sends until everything is sent or the upstream fails.

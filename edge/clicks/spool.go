@@ -84,6 +84,13 @@ func (s *spool) begin() error {
 	return s.beginLocked()
 }
 
+// hasDirectory reports whether begin has succeeded.
+func (s *spool) hasDirectory() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.lock != nil
+}
+
 func (s *spool) beginLocked() error {
 	if s.lock != nil {
 		return nil
