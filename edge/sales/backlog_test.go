@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 
 	"suodi/control/protocol/clicks"
 	"suodi/edge/sales"
@@ -15,7 +16,10 @@ import (
 // arrivals is a control plane that passes on how many sales it gets.
 type arrivals chan int
 
-func (a arrivals) Collect(_ context.Context, _ string, batch *clicks.Batch) (clicks.Receipt, error) {
+func (a arrivals) Collect(ctx context.Context, _ string, batch *clicks.Batch) (clicks.Receipt, error) {
+	if err := ctx.Err(); err != nil {
+		return clicks.Receipt{}, err
+	}
 	a <- len(batch.Sales)
 	return clicks.Receipt{Sales: len(batch.Sales)}, nil
 }
@@ -35,6 +39,31 @@ func TestSalesAreSentWhileTheDiskHangs(t *testing.T) {
 		t.Errorf("%d sales arrive, want 3", got)
 	}
 	thaw(t, dir)
+}
+
+func TestStopSendsSalesAndDoesNotWaitForTheDisk(t *testing.T) {
+	t.Parallel()
+	dir, arrived := t.TempDir(), make(arrivals, 1)
+	check(t, syscall.Mkfifo(filepath.Join(dir, "leaving"), 0o600))
+	check(t, syscall.Mkfifo(filepath.Join(dir, "new"), 0o600))
+	q, err := sales.Open(dir, arrived, func() uint32 { return 1 }, slog.New(slog.DiscardHandler))
+	check(t, err)
+	check(t, q.Add(order(1)))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	stopped := make(chan struct{})
+	go func() {
+		q.Run(ctx)
+		close(stopped)
+	}()
+	select {
+	case <-stopped:
+	case <-time.After(20 * time.Second):
+		t.Error("stopping waits for the disk")
+	}
+	if len(arrived) != 1 {
+		t.Error("the sale in memory is not sent")
+	}
 }
 
 func TestSalesOutliveAKillWhileTheDiskHangs(t *testing.T) {

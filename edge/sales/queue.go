@@ -38,6 +38,8 @@ const (
 	keepDays            = 2
 	// visitPatience is how long a sale waits for the disk, before it is kept in memory.
 	visitPatience = 50 * time.Millisecond
+	// stopPatience is how long stopping waits for the control plane, and then for the disk.
+	stopPatience = 3 * time.Second
 )
 
 // ErrFull is returned while too many sales wait.
@@ -108,16 +110,24 @@ func (q *Queue) write(sales ...[]byte) (err error) {
 	return nil
 }
 
-// Run sends sales until ctx ends.
+// Run sends sales until ctx ends. What hangs on the disk then is left to the end of the process.
 func (q *Queue) Run(ctx context.Context) {
-	var running sync.WaitGroup
-	running.Go(func() { q.repeat(ctx, q.clearBacklog) })
-	q.repeat(ctx, q.send)
-	running.Wait()
-	if err := q.clearBacklog(ctx); err != nil {
+	var sending sync.WaitGroup
+	sending.Go(func() { q.repeat(ctx, q.send) })
+	q.repeat(ctx, q.clearBacklog)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopPatience)
+	defer cancel()
+	if err := q.clearBacklog(last); err != nil {
 		q.logger.Error("some sales are only in memory, and are lost unless that is shared", "error", err)
 	}
-	q.rotate()
+	err := stall.NewGuard(stopPatience).Do(func() error {
+		sending.Wait()
+		q.rotate()
+		return nil
+	})
+	if err != nil {
+		q.logger.Warn("cannot sync sales to disk, a power failure would lose them", "error", err)
+	}
 }
 
 // repeat sends every second until ctx ends, and logs the first of several failures.
