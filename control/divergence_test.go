@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"google.golang.org/grpc"
@@ -83,7 +84,7 @@ func (c *testCluster) keepChanging(i int) (stop func()) {
 			select {
 			case <-stopped:
 				return
-			default:
+			case <-time.After(10 * time.Millisecond):
 				c.try(i, "POST", "/v1/links", `{"url":"https://example.org/"}`)
 			}
 		}

@@ -29,9 +29,10 @@ func (n *Node) watchFitness(ctx context.Context) {
 			return
 		}
 		members := n.Health(ctx)
-		if !isUnreached(n.id, members) {
+		switch {
+		case isReached(n.id, members):
 			unreached = time.Time{}
-		} else if unreached.IsZero() {
+		case isUnreached(n.id, members) && unreached.IsZero():
 			unreached = time.Now()
 		}
 		switch {
@@ -39,7 +40,7 @@ func (n *Node) watchFitness(ctx context.Context) {
 			n.transferToFitVoter(ctx, members, "its state differs from the majority's")
 		case n.store.Slow() != nil:
 			n.transferToFitVoter(ctx, members, "the disk is slow")
-		case !unreached.IsZero() && time.Since(unreached) >= unreachedFor:
+		case isUnreached(n.id, members) && time.Since(unreached) >= unreachedFor:
 			n.transferToFitVoter(ctx, members, "the other nodes cannot connect to this one")
 		}
 	})
@@ -47,17 +48,29 @@ func (n *Node) watchFitness(ctx context.Context) {
 
 // isUnreached reports whether a majority of the voters says that it cannot connect to a node.
 func isUnreached(id string, members []MemberHealth) bool {
-	voters, missing := 0, 0
+	return isMajority(members, func(h MemberHealth) bool { return slices.Contains(h.Status.GetUnreachable(), id) })
+}
+
+// isReached reports whether a majority of the voters answers, and says no such thing. With a voter that is slow to
+// answer, neither may hold.
+func isReached(id string, members []MemberHealth) bool {
+	return isMajority(members, func(h MemberHealth) bool {
+		return h.Status != nil && !slices.Contains(h.Status.GetUnreachable(), id)
+	})
+}
+
+func isMajority(members []MemberHealth, holds func(MemberHealth) bool) bool {
+	voters, count := 0, 0
 	for _, h := range members {
 		if !h.Voter {
 			continue
 		}
 		voters++
-		if slices.Contains(h.Status.GetUnreachable(), id) {
-			missing++
+		if holds(h) {
+			count++
 		}
 	}
-	return missing > voters/2
+	return count > voters/2
 }
 
 // transferTo transfers leadership to a voter; empty: to any. One whose state is known to differ would accept it and
