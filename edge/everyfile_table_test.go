@@ -15,7 +15,8 @@ import (
 
 func openTable(t *testing.T, dir string, log *sharedLog) *table.Table {
 	t.Helper()
-	tab, err := table.Open(table.Config{Dir: filepath.Join(dir, "table"), Logger: slog.New(slog.NewTextHandler(log, nil))})
+	logger := slog.New(slog.NewTextHandler(log, nil))
+	tab, err := table.Open(table.Config{Dir: filepath.Join(dir, "table"), Logger: logger})
 	check(t, err)
 	return tab
 }

@@ -72,7 +72,8 @@ func (t *Table) freeze() error {
 	}
 	c := t.contents
 	path, start := t.dir.logPath(t.next), logStart{generation: t.next, cluster: c.cluster, revision: c.revision}
-	log, err := stall.Get(t.guard, func() (*logFile, error) { return createLog(path, start, t.config.Step) }, discardLog)
+	create := func() (*logFile, error) { return createLog(path, start, t.config.Step) }
+	log, err := stall.Get(t.guard, create, discardLog)
 	if errors.Is(err, stall.ErrStalled) { // the file may still be created and removed
 		t.next++
 	}
