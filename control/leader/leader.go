@@ -36,6 +36,7 @@ type Config struct {
 	TrashEvery             time.Duration // default 1 min
 	CheckEvery, CheckPause time.Duration // linkcheck.Config's
 	OutgoingTimeout        time.Duration // of a request to a webhook or a checked destination; default 10 s
+	ForecastPatience       time.Duration // vetting.Admitter's Patience, for the guard of fetched lists
 	JudgeEvery             time.Duration // how often canaries are evaluated; default 2 s
 	// WebhookAddresses allows webhooks at some addresses outside the public internet; nil: none.
 	WebhookAddresses    func(netip.AddrPort) bool

@@ -60,13 +60,14 @@ func newListFetcher(config Config) *listFetcher {
 	transport := config.transport(func(to netip.AddrPort) bool {
 		return to.Addr().Unmap().IsPrivate() && to.Addr() != secrets || config.WebhookAddresses != nil && config.WebhookAddresses(to)
 	})
+	admitter := &vetting.Admitter{Backend: config.Node, Patience: config.ForecastPatience}
 	return &listFetcher{
 		node:   config.Node,
 		client: &http.Client{Transport: transport, Timeout: time.Minute},
 		logger: config.Logger.With("part", "lists"),
 		tried:  map[string]listTry{},
 		risks: &guard.Assessor{
-			Forecaster: &forecast.Forecaster{Admitter: &vetting.Admitter{Backend: config.Node}, Now: config.Node.Now},
+			Forecaster: &forecast.Forecaster{Admitter: admitter, Now: config.Node.Now},
 			Catalog:    catalog.NewCache(),
 		},
 		toChinese: config.ToChinese,
