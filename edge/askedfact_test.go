@@ -64,3 +64,13 @@ func TestClusterSchemeBehindAProxy(t *testing.T) {
 	useByMethodAndScheme(t, server)
 	newBrowser(t, server, "HTTP").expectStatus(t, http.MethodHead, http.StatusGone, "X-Forwarded-Proto: https")
 }
+
+// The control plane names no connection, and a rule against plain HTTP must not decide all that it has explained.
+func TestExplainedVisitComesOverHTTPS(t *testing.T) {
+	server := openSite(t, func(*edge.Config) {})
+	useByMethodAndScheme(t, server)
+	got := explained(t, server, &feedpb.ExplainVisit{Slug: "plain"})
+	if got.Status != http.StatusFound || got.Facts["scheme"] != "https" {
+		t.Errorf("it gets %d over %v", got.Status, got.Facts["scheme"])
+	}
+}

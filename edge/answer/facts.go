@@ -26,7 +26,7 @@ func (v *visit) gatherAsked() {
 	facts := &v.slot.Visit.Asked
 	facts.Method = v.request.Method
 	facts.Scheme = schemeHTTP
-	if v.isEncrypted() {
+	if v.isEncrypted() || v.assumed() != nil { // A made-up visit has the usual scheme, as in a rule's tests.
 		facts.Scheme = schemeHTTPS
 	}
 }
