@@ -95,7 +95,7 @@ func (c *comparison) standIns(domain link.Domain) audience {
 		request := &model.Request{
 			Host: []byte(domain), Target: []byte("/example"), TLS: true, Link: plain, Time: c.now, OpenAt: c.now,
 			Address: netip.AddrFrom4([4]byte{byte(11 + i%200), byte(hash >> 8), byte(hash >> 16), 1}), Geo: geo,
-			IsMissing: true,
+			IsMissing: true, HidesLinks: true,
 		}
 		request.SetHeader("User-Agent", agent.UserAgent)
 		request.SetHeader("Accept-Language", home.language)
@@ -133,14 +133,14 @@ func (c *comparison) quietDomains(main audience) (audiences []audience) {
 	return audiences
 }
 
-// sentTo returns some of the visitors, as if they had asked another domain for the same paths.
+// sentTo returns some of the visitors, as if they had asked another domain for plain links at the same paths.
 func (a audience) sentTo(domain link.Domain) audience {
 	plain := model.PlainLink(link.StateActive)
 	about := fmt.Sprintf("this is about the domain %s, as if all visits went there", domain)
 	sent := audience{isMadeUp: a.isMadeUp, about: about}
 	for _, i := range spread(len(a.visitors), forecast.LeastPeople) {
 		request := *a.visitors[i].Request
-		request.Host, request.Link = []byte(domain), plain
+		request.Host, request.Link, request.HidesLinks = []byte(domain), plain, true
 		sent.visitors = append(sent.visitors, visitor{Request: &request})
 	}
 	return sent
@@ -171,7 +171,8 @@ func (c *comparison) sitePages() (audiences []audience) {
 		pages := standIns.sentTo(name)
 		pages.about = "this is about the pages of the site " + string(name)
 		for i, v := range pages.visitors {
-			v.Target, v.Link, v.IsMissing = []byte(usualPaths[i%len(usualPaths)]), nil, false
+			v.Target = []byte(usualPaths[i%len(usualPaths)])
+			v.Link, v.HidesLinks, v.IsMissing = nil, false, false
 		}
 		audiences = append(audiences, pages)
 	}

@@ -140,6 +140,7 @@ func (e *Edge) foresee(request *Request) {
 		e.request.Method = methodGet
 	}
 	e.premises.Link, e.premises.OpenAt, e.premises.Amend = request.Link, request.OpenAt, request.Amend
+	e.links.areHidden = request.HidesLinks
 	e.result = Result{}
 	e.ask(false)
 	if request.IsMissing && e.response.Passage.IfMissing { // A door asks again once the origin has answered.

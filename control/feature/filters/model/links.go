@@ -20,11 +20,13 @@ type links struct {
 	bound   *boundFilters
 	records map[string]link.Record // nil under a key without a link
 	err     error                  // the first of reading
+
+	areHidden bool // from the visit at hand
 }
 
 // Lookup implements answer.Links.
 func (l *links) Lookup(key []byte) (link.Record, bool) {
-	if l.read == nil {
+	if l.read == nil || l.areHidden {
 		return nil, false
 	}
 	if record, isRead := l.records[string(key)]; isRead {

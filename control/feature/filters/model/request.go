@@ -31,6 +31,8 @@ type Request struct {
 
 	// Link stands for the link at a slug that has none, as AssumedLink returns it; nil: nothing does.
 	Link link.Record
+	// HidesLinks says that it finds none of the setup's links, so that Link stands at every slug.
+	HidesLinks bool
 	// IsMissing says that a site's origin answers it with 404.
 	IsMissing bool
 	// OpenAt is the time by which links open and expire; zero: Time.
