@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,7 @@ type tryFlags struct {
 	usage.Visit
 	region, slug, host, path, timeZone string
 	allow, guard, tags                 []string
-	campaign                           string
+	campaign, method, scheme           string
 	asn                                uint32
 	headers, cookies, lists            []string
 	params                             string
@@ -64,6 +65,8 @@ than on edges.`,
 	flags.StringVar(&f.slug, "slug", "hello", "`path` of the link")
 	flags.StringVar(&f.host, "host", "s.example", "`domain` of the link")
 	flags.StringVar(&f.path, "path", "", "`path` that the visitor requested (default: the link's path)")
+	flags.StringVar(&f.method, "method", "GET", "`method` of the request")
+	flags.StringVar(&f.scheme, "scheme", "https", "`scheme` of the request: http or https")
 	flags.StringVar(&f.timeZone, "time-zone", "UTC", "the domain's time zone, a `name` such as Asia/Shanghai")
 	flags.StringSliceVar(&f.allow, "allow", nil, "`platforms` that the link allows, separated by commas")
 	flags.StringSliceVar(&f.guard, "guard", nil, "`platforms` that the link guards, separated by commas")
@@ -79,6 +82,8 @@ than on edges.`,
 	for _, name := range []string{"region", "slug", "host", "path", "time-zone", "params", "repeat", "header", "cookie", "list", "tags", "campaign", "asn"} {
 		usage.Complete(cmd, name, cobra.NoFileCompletions)
 	}
+	usage.Complete(cmd, "method", cobra.NoFileCompletions)
+	usage.Complete(cmd, "scheme", cobra.FixedCompletions([]string{"http", "https"}, cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "allow", c.CompletePlatforms)
 	usage.Complete(cmd, "guard", c.CompletePlatforms)
 	return cmd
@@ -117,9 +122,17 @@ func runFilter(c *command.Line, cmd *cobra.Command, file string, f *tryFlags) er
 		c.Say("the filter reads %s without declaring it, so it is always empty, here and on edges; add it to needs in %s", strings.Join(report.Undeclared, ", "), guest.ManifestFile)
 	}
 	if report.Unseen {
-		c.Say("an edge answers this request without asking the filter: it is malformed, or its path cannot have a link; only a filter with paths: all sees such paths")
+		c.Say("an edge answers this request without asking the filter: %s", whyUnseen(t.request))
 	}
 	return printTrial(c, report)
+}
+
+// whyUnseen says why a request may not have reached the filter.
+func whyUnseen(request *model.Request) string {
+	if method := string(request.Method); method != http.MethodGet && method != http.MethodHead {
+		return "a plain link takes only GET and HEAD; on a site, a filter with paths: all sees the other methods"
+	}
+	return "it is malformed, or its path cannot have a link; only a filter with paths: all sees such paths"
 }
 
 // findLists returns the lists that a filter asks, from the cluster if that is wanted.

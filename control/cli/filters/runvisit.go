@@ -2,6 +2,7 @@ package filters
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,9 @@ func (f *tryFlags) describe(cmd *cobra.Command, catalog *visit.Catalog) (*foreca
 	if f.path != "" && !cmd.Flags().Changed("slug") { // It is the one that an edge reads from the path.
 		described.Slug = ""
 	}
+	if err := f.setMethodAndScheme(cmd, described); err != nil {
+		return nil, err
+	}
 	if len(f.lists) > 0 {
 		described.Amend = func(facts *abi.Visit) { facts.More = onLists{facts.More, f.lists} }
 	}
@@ -51,6 +55,21 @@ func (f *tryFlags) describe(cmd *cobra.Command, catalog *visit.Catalog) (*foreca
 	}
 	described.Link, err = f.link(cmd, catalog)
 	return described, err
+}
+
+var methodPattern = regexp.MustCompile(`^[A-Za-z-]+$`)
+
+func (f *tryFlags) setMethodAndScheme(cmd *cobra.Command, described *forecast.Description) error {
+	if !methodPattern.MatchString(f.method) {
+		return usage.Wrong(cmd, "--method %q is invalid; use one such as GET or HEAD", f.method)
+	}
+	scheme := strings.ToLower(f.scheme)
+	if scheme != "http" && scheme != "https" {
+		return usage.Wrong(cmd, "--scheme %q is invalid; use http or https", f.scheme)
+	}
+	described.Method = []byte(strings.ToUpper(f.method))
+	described.IsOverHTTP = scheme == "http"
+	return nil
 }
 
 // pairsOf reads texts that have a name, a separator and a value.

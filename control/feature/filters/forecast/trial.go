@@ -54,6 +54,8 @@ type Description struct {
 	Slug  string
 	Path  string // empty: that of the slug
 	Query string
+	// IsOverHTTP says that the visitor comes without TLS.
+	IsOverHTTP bool
 
 	// Without a user agent, the visitor is taken for an ordinary browser and not for a program.
 	UserAgent, RequestedWith, Language, Referrer string
@@ -63,7 +65,7 @@ type Description struct {
 // ToRequest returns the request of such a visit.
 func (d *Description) ToRequest() *model.Request {
 	request := d.Request
-	request.TLS, request.IsMissing = true, true
+	request.TLS, request.IsMissing = !d.IsOverHTTP, true
 	if len(request.Host) == 0 {
 		request.Host = []byte(model.AnyHost)
 	}
