@@ -26,9 +26,15 @@ type AskedValues struct {
 	Scheme []byte // http or https
 }
 
+// The names of the facts that other packages treat on their own.
+const (
+	AskMethod = "method"
+	AskScheme = "scheme"
+)
+
 var askedFacts = []AskedFact{
-	{Name: "method", Level: 4, Usual: "GET", Text: func(v *Visit) *[]byte { return &v.Asked.Method }},
-	{Name: "scheme", Level: 4, Usual: "https", Text: func(v *Visit) *[]byte { return &v.Asked.Scheme }},
+	{Name: AskMethod, Level: 4, Usual: "GET", Text: func(v *Visit) *[]byte { return &v.Asked.Method }},
+	{Name: AskScheme, Level: 4, Usual: "https", Text: func(v *Visit) *[]byte { return &v.Asked.Scheme }},
 }
 
 // AskedFacts returns all facts that must be asked for.

@@ -3,6 +3,7 @@ package forecast
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"suodi/control/feature/filters/namedlist"
@@ -97,11 +98,12 @@ func (f *Forecaster) forecast(ctx context.Context, candidate *vetting.Candidate)
 	return forecast, err
 }
 
-// withUnrecorded adds the headers and cookies that a filter asks to the missing facts: edges do not record them.
+// withUnrecorded adds to the missing facts what a filter asks and edges do not record: headers, cookies and asked facts.
 func withUnrecorded(missing []string, asks []abi.Ask) []string {
 	for _, ask := range asks {
-		fact := ask.From + " " + ask.Name
-		if isHeader(ask) && !slices.Contains(missing, fact) {
+		fact := strings.TrimSpace(ask.From + " " + ask.Name)
+		isUnrecorded := isHeader(ask) || abi.AskedFactNamed(ask.From) != nil
+		if isUnrecorded && !slices.Contains(missing, fact) {
 			missing = append(missing, fact)
 		}
 	}

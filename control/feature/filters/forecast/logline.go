@@ -134,5 +134,5 @@ func (l *lineRequests) lacking(manifests []abi.Manifest) []string {
 	for _, manifest := range manifests {
 		names = withUnrecorded(names, manifest.Asked())
 	}
-	return names
+	return slices.DeleteFunc(names, func(name string) bool { return name == abi.AskMethod }) // Each line has it.
 }

@@ -104,6 +104,16 @@ func TestWhatTheLogLacks(t *testing.T) {
 	}
 }
 
+func TestLogsHaveTheMethodButNoScheme(t *testing.T) {
+	t.Parallel()
+	const reads = `rules: [{when: 'visit.method == "HEAD" && visit.scheme == "https"', then: deny}]`
+	get := line("10:00:00", "/a", weChat)
+	report := run(t, nothing, reads, get, strings.Replace(get, "GET", "HEAD", 1))
+	if got := fmt.Sprint(report.Changed, report.Lacking); got != "1 [scheme]" {
+		t.Error(got)
+	}
+}
+
 func TestPathsWithoutLinks(t *testing.T) {
 	t.Parallel()
 	const everybody = "rules: [{when: 'true', then: deny}]"

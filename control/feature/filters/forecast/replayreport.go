@@ -25,7 +25,7 @@ type Report struct {
 	ByLink   []ChangeCount    `json:"by_link" doc:"Those by host and path; the ten most frequent among the first 100,000 that occur."`
 	Rules    []RuleEffect     `json:"rules" doc:"The rules of the new version, in order; none for a module."`
 	Examples []ChangedRequest `json:"examples" doc:"Up to ten of them, each with another rule, change or platform."`
-	Lacking  []string         `json:"lacking" doc:"Facts that a version reads and the log lacks, or has only in part. They were taken as empty, so decisions by them may be wrong."`
+	Lacking  []string         `json:"lacking" doc:"Facts that a version reads and the log lacks, or has only in part. They were taken as empty, and the scheme as https, so decisions by them may be wrong."`
 }
 
 // ChangeCount is how many changed requests have something in common.

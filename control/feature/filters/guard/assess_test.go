@@ -174,6 +174,38 @@ func TestQuietDomainAtALaterTime(t *testing.T) {
 	wantFinding(t, found, "that happens at", "the domain quiet.example")
 }
 
+func TestStandInsAvoidALinkThatExists(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, 0, 0)
+	s.addLink(&link.Link{Slug: "example", URL: "https://example.org/", State: link.StatePaused})
+	wantFinding(t, s.assessPush("x", "rules:\n"+deny("true")), "would refuse", "are made up")
+}
+
+func TestAssumedMethodAndSchemeAreNamed(t *testing.T) {
+	t.Parallel()
+	const (
+		byMethod = "edges do not record visit.method, so it was taken to be GET"
+		byScheme = "edges do not record visit.scheme, so it was taken to be https"
+	)
+	s := newShop(t, 100, 1)
+	wantFinding(t, s.assessPush("x", "rules:\n"+deny(`visit.method != "HEAD"`)), "100 of 100", byMethod)
+	wantFinding(t, s.assessPush("x", "rules:\n"+deny(`visit.scheme == "https"`)), "100 of 100", byScheme)
+	found := s.assessPush("x", "rules:\n"+deny(`visit.scheme == "http"`))
+	if !strings.Contains(found, "if they come over HTTP") || strings.Contains(found, byScheme) {
+		t.Errorf("a rule against HTTP: %q", found)
+	}
+
+	_, active := s.push("x", "rules:\n"+deny(`visit.method == "HEAD"`))
+	s.Do(active)
+	candidate, _ := s.push("x", "rules:\n"+deny(`visit.scheme == "http"`))
+	pending := s.assessor.Forecaster.Start(t.Context(), candidate)
+	defer pending.Stop()
+	made := pending.Wait()
+	if made.Note != byMethod+"; "+byScheme || fmt.Sprint(made.MissingFacts) != "[scheme]" {
+		t.Errorf("the forecast lacks %v, and notes %q", made.MissingFacts, made.Note)
+	}
+}
+
 // BenchmarkPush is the forecast and the guard's assessment of a harmless push, for which every occasion is tried: with
 // 1,000 samples, 20 domains, and 20 rule sets of which each reads the clock, the host and headers, and has a limit.
 func BenchmarkPush(b *testing.B) {

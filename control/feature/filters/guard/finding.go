@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"suodi/control/feature/filters/forecast"
 )
 
 // Finding is a reason to think that a change is a mistake, as a sentence.
@@ -41,8 +39,8 @@ type toll struct {
 	isFew bool
 	// isAtMost says that each visit was taken to come from the worst address of its network.
 	isAtMost bool
-	// restsOnHeaders says that the main cause reads headers or cookies, which were assumed.
-	restsOnHeaders bool
+	// assumptions are the clauses about what the main cause reads and edges do not record.
+	assumptions []string
 
 	harms  map[harm]int
 	causes map[cause]int
@@ -112,8 +110,8 @@ func (t *toll) finding(occasion ...string) Finding {
 	if t.isAtMost {
 		text += "; edges record only the network of an address"
 	}
-	if t.restsOnHeaders {
-		text += "; " + forecast.AssumedHeaders
+	for _, clause := range t.assumptions {
+		text += "; " + clause
 	}
 	if t.isMadeUp {
 		text += "; these visits are made up from known browsers and apps, for lack of recent ones"

@@ -3,6 +3,8 @@ package guard
 import (
 	"maps"
 	"slices"
+
+	"suodi/control/feature/filters/forecast"
 )
 
 // judge returns the finding about what a change does to an audience, or else to the visitors of one of its domains. The
@@ -32,8 +34,7 @@ func (c *comparison) judgeTogether(a audience, effects []effect, o *occasion) Fi
 	if total.harmed() == 0 {
 		return ""
 	}
-	culprit := total.mainCause().filter
-	total.restsOnHeaders = c.before.filters.readHeaders(culprit) || c.after.filters.readHeaders(culprit)
+	total.assumptions = c.assumptionsOf(total.mainCause().filter, o)
 	switch {
 	case o != nil && total.isHeavy():
 		total.isAtMost = o.addresses != nil || o.sharesAddress
@@ -44,6 +45,20 @@ func (c *comparison) judgeTogether(a audience, effects []effect, o *occasion) Fi
 		return total.finding(total.inAll())
 	}
 	return ""
+}
+
+// assumptionsOf returns the clauses about what a filter reads and edges do not record. The occasion may be nil.
+func (c *comparison) assumptionsOf(name string, o *occasion) []string {
+	versions := slices.Concat(c.before.filters, c.after.filters).named(name)
+	facts := versions.askedFacts()
+	if o != nil && o.setsScheme {
+		facts = slices.DeleteFunc(facts, isScheme)
+	}
+	clauses := forecast.AssumedFacts(facts)
+	if forecast.ReadsHeaders(versions.asks()) {
+		clauses = append(clauses, forecast.AssumedHeaders)
+	}
+	return clauses
 }
 
 // aboutPlatforms returns the finding about visitors who would be taken for another platform, system or device.

@@ -24,6 +24,8 @@ type occasion struct {
 	addresses map[netip.Addr][]netip.Addr
 	// rewrite changes a copy of each request; nil: it is sent as it is.
 	rewrite func(*model.Request)
+	// setsScheme says that rewrite does, so that the usual one is not assumed.
+	setsScheme bool
 	// moments are the later times at which it is tried; nil: now.
 	moments []time.Time
 }
@@ -67,7 +69,7 @@ func (c *comparison) occasions(audiences []audience) (all []occasion) {
 		all = append(all, proxied.andLimitedBy(concerned.where(noticesProxy))...)
 	}
 	if len(running.where(noticesHTTP)) > 0 {
-		plain := occasion{rewrite: dropTLS, clauses: []string{overHTTP}}
+		plain := occasion{rewrite: dropTLS, setsScheme: true, clauses: []string{overHTTP}}
 		all = append(all, plain.andLimitedBy(concerned.where(noticesHTTP))...)
 	}
 	return all
@@ -144,7 +146,8 @@ func dropTLS(request *model.Request) {
 }
 
 func noticesHTTP(f *filter) bool {
-	return slices.ContainsFunc(f.Asked(), func(ask abi.Ask) bool {
-		return ask.From == "header" && needsTLS(ask.Name) || ask.From == "scheme"
-	})
+	isSecureHeader := func(ask abi.Ask) bool { return ask.From == "header" && needsTLS(ask.Name) }
+	return slices.ContainsFunc(f.Asked(), isSecureHeader) || slices.ContainsFunc(f.AskedFacts(), isScheme)
 }
+
+func isScheme(fact *abi.AskedFact) bool { return fact.Name == abi.AskScheme }

@@ -3,7 +3,6 @@ package guard
 import (
 	"slices"
 
-	"suodi/control/feature/filters/forecast"
 	"suodi/control/feature/filters/model"
 	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/filters/vetting"
@@ -101,9 +100,16 @@ func (all filters) has(name string) bool {
 	return slices.ContainsFunc(all, func(f filter) bool { return f.name == name })
 }
 
-// readHeaders reports whether the filter with a name reads headers or cookies.
-func (all filters) readHeaders(name string) bool {
-	return forecast.ReadsHeaders(all.where(func(f *filter) bool { return f.name == name }).asks())
+// named returns the versions of one filter.
+func (all filters) named(name string) filters {
+	return all.where(func(f *filter) bool { return f.name == name })
+}
+
+func (all filters) askedFacts() (facts []*abi.AskedFact) {
+	for _, f := range all {
+		facts = append(facts, f.AskedFacts()...)
+	}
+	return facts
 }
 
 // seeAllPaths reports whether one of them also runs where no link is.
