@@ -98,7 +98,7 @@ func (f *Forecaster) forecast(ctx context.Context, candidate *vetting.Candidate)
 	return forecast, err
 }
 
-// withUnrecorded adds to the missing facts what a filter asks and edges do not record: headers, cookies and asked facts.
+// withUnrecorded adds the headers, cookies and asked facts of a filter to the missing facts: edges do not record them.
 func withUnrecorded(missing []string, asks []abi.Ask) []string {
 	for _, ask := range asks {
 		fact := strings.TrimSpace(ask.From + " " + ask.Name)
