@@ -390,14 +390,14 @@ var asked = []struct {
 // dot is a picture of one pixel.
 const dot = "GIF89a\x01\x00\x01\x00\x80\x00\x00\xff\xff\xff\x00\x00\x00,\x00\x00\x00\x00\x01\x00\x01\x00\x00\x02\x02D\x01\x00;"
 
-// TestContract sends good and bad requests to every operation: node.send compares the answers with the
+// TestBudgetContract sends good and bad requests to every operation: node.send compares the answers with the
 // document, as in all other tests.
-func TestContract(t *testing.T) {
+func TestBudgetContract(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	known, seen := map[string]bool{"watch-fleet": true}, map[string]string{} // that stream has no end
 	for _, r := range once {
-		known[r.id] = true // TestEveryChangeOnce sends them
+		known[r.id] = true // TestBudgetEveryChangeOnce sends them
 	}
 	for i, r := range asked {
 		known[r.id] = true

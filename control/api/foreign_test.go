@@ -118,7 +118,7 @@ func TestBudgetForeignThings(t *testing.T) {
 			for _, r := range n.routes() {
 				parts := strings.Split(r.path, "/")
 				if strings.Contains(r.path, "{domain}") || slices.Contains(shared, parts[2]) || strings.HasSuffix(r.path, "/current") {
-					continue // TestRoles has the first
+					continue // TestBudgetRoles has the first
 				}
 				thing, known := foreign[parts[2]]
 				if named := len(parts) > 3 && strings.HasPrefix(parts[3], "{"); named {

@@ -283,7 +283,7 @@ func TestStrictGuardWantsTheNameFromAll(t *testing.T) {
 	}
 }
 
-func TestHarmlessChangesPassAStrictGuard(t *testing.T) {
+func TestBudgetHarmlessChangesPassAStrictGuard(t *testing.T) {
 	t.Parallel()
 	n := visited(t)
 	n.do("PUT", "/v1/guard", `{"strict":true}`).want(200)
@@ -400,7 +400,7 @@ func TestListsOfParts(t *testing.T) {
 	n.do("PATCH", "/v1/lists/agents", strings.ReplaceAll(add, "crawler", "fetcher")).problem(422, "the limit is 65534")
 }
 
-func TestTryOnALog(t *testing.T) {
+func TestBudgetTryOnALog(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	n.push("x?promote=all", oneRule(`when: visit.slug == "old", then: deny`)).want(201)

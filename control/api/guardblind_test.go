@@ -83,7 +83,7 @@ func TestTiredAdminIsAsked(t *testing.T) {
 	}
 }
 
-func TestRulesAgainstProgramsAndStrangersPass(t *testing.T) {
+func TestBudgetRulesAgainstProgramsAndStrangersPass(t *testing.T) {
 	t.Parallel()
 	for _, n := range []*node{open(t), behindBalancer(t, 200)} {
 		for _, condition := range []string{
@@ -97,7 +97,7 @@ func TestRulesAgainstProgramsAndStrangersPass(t *testing.T) {
 	}
 }
 
-func TestGuardSeesSingleAddressesOnLists(t *testing.T) {
+func TestBudgetGuardSeesSingleAddressesOnLists(t *testing.T) {
 	t.Parallel()
 	n := behindBalancer(t, 200)
 	n.do("PUT", "/v1/lists/bad", "10.0.0.9\n", "Content-Type", "text/plain").want(200)
@@ -112,7 +112,7 @@ func TestGuardSeesSingleAddressesOnLists(t *testing.T) {
 	n.do("PATCH", "/v1/lists/bad?strict=true", `{"remove":["10.0.0.7"]}`).problem(409, "may refuse up to 150")
 }
 
-func TestGuardJudgesFewVisitsToo(t *testing.T) {
+func TestBudgetGuardJudgesFewVisitsToo(t *testing.T) {
 	t.Parallel()
 	n := behindBalancer(t, 40)
 	for condition, says := range map[string]string{
@@ -137,7 +137,7 @@ func TestGuardKnowsQuietDomains(t *testing.T) {
 		problem(409, "the domain quiet.example")
 }
 
-func TestGuardFindsDomainAmongMany(t *testing.T) {
+func TestBudgetGuardFindsDomainAmongMany(t *testing.T) {
 	t.Parallel()
 	n := behindBalancer(t, 200)
 	for _, filter := range []string{"x", "y"} {
@@ -151,7 +151,7 @@ func TestGuardFindsDomainAmongMany(t *testing.T) {
 	n.push("x?promote=canary&percent=99&strict=true", denying("true")).problem(409, "the domain last.example")
 }
 
-func TestGuardSeesTimeZones(t *testing.T) {
+func TestBudgetGuardSeesTimeZones(t *testing.T) {
 	t.Parallel()
 	n := behindBalancer(t, 200)
 	const domain, moved = "/v1/domains/go.example.com?strict=true", `{"default":true,"time_zone":"Pacific/Auckland"}`
@@ -161,7 +161,7 @@ func TestGuardSeesTimeZones(t *testing.T) {
 	n.do("PUT", domain+"&confirm=go.example.com", moved).want(200)
 }
 
-func TestForecastSaysWhatItCannotSee(t *testing.T) {
+func TestBudgetForecastSaysWhatItCannotSee(t *testing.T) {
 	t.Parallel()
 	n := behindBalancer(t, 200)
 	n.push("x", denying(`visit.header("Accept") != ""`)).want(201).is(200, "forecast", "changed")

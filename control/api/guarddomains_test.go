@@ -9,7 +9,7 @@ import (
 	"suodi/wasm/abi"
 )
 
-func TestGuardKnowsUnregisteredHosts(t *testing.T) {
+func TestBudgetGuardKnowsUnregisteredHosts(t *testing.T) {
 	t.Parallel()
 	visits := visitsTo(t, link.Key{Domain: "go.example.com", Slug: "a"}, 200, func(int, *abi.Visit) {})
 	for i := range 150 {
@@ -68,7 +68,7 @@ func TestDefaultDomainMayChangeUnderRegisteredHosts(t *testing.T) {
 	visited(t).do("PUT", "/v1/domains/new.example?strict=true", `{"default":true}`).want(200)
 }
 
-func TestGuardKnowsWhoNeedsFoldedCase(t *testing.T) {
+func TestBudgetGuardKnowsWhoNeedsFoldedCase(t *testing.T) {
 	t.Parallel()
 	for slug, status := range map[string]int{"A": 409, "a": 200, "a/Tea": 200} {
 		n := askingFor(t, slug)

@@ -26,7 +26,7 @@ func announced(slug, fields string) string {
 	return fmt.Sprintf(`{"links":[{"domain":"go.example.com","slug":%q,%s}]}`, slug, fields)
 }
 
-func TestGuardJudgesAnnouncedLinks(t *testing.T) {
+func TestBudgetGuardJudgesAnnouncedLinks(t *testing.T) {
 	t.Parallel()
 	n := withVisitedLink(t)
 	const refusesAll = "refuse 200 of 200 visits by people; the cause is "
@@ -48,7 +48,7 @@ func TestGuardJudgesAnnouncedLinks(t *testing.T) {
 	n.do("GET", "/v1/links/go.example.com/a", "").want(200).is("active", "state")
 }
 
-func TestHarmlessAnnouncementsPass(t *testing.T) {
+func TestBudgetHarmlessAnnouncementsPass(t *testing.T) {
 	t.Parallel()
 	n := withVisitedLink(t)
 	n.do("PUT", "/v1/guard", `{"strict":true}`).want(200)
@@ -104,7 +104,7 @@ func askingFor(t *testing.T, slug string) *node {
 	return visitedBy(t, 200, func(_ int, v *abi.Visit) { v.Slug = []byte(slug) })
 }
 
-func TestGuardKnowsHowVisitsFindTheirLinks(t *testing.T) {
+func TestBudgetGuardKnowsHowVisitsFindTheirLinks(t *testing.T) {
 	t.Parallel()
 	const promo = `{"aliases":["poster"],"forward":{"path":true}}`
 	const noAliases, noPaths = `"aliases":[]`, `"forward":{"path":false}`

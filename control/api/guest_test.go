@@ -11,7 +11,7 @@ import (
 )
 
 // Links of people who have not signed in, and reports about them.
-func TestGuests(t *testing.T) {
+func TestBudgetGuests(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	nobody := n.as("")

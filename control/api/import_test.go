@@ -131,7 +131,7 @@ func TestImportTwins(t *testing.T) {
 }
 
 // A link that leads to another short link leads where that one does, once that exists.
-func TestImportOfShortLinks(t *testing.T) {
+func TestBudgetImportOfShortLinks(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	const file = "slug,url\na,https://go.example.com/b\nb,https://example.org/b\nc,https://go.example.com/later\n"
@@ -394,7 +394,7 @@ func TestImportChecksAllAddresses(t *testing.T) {
 }
 
 // A table with rows in two encodings, and with text that looks like formulas.
-func TestImportMixedEncodings(t *testing.T) {
+func TestBudgetImportMixedEncodings(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	var file []byte

@@ -133,7 +133,7 @@ func openWithBrand(t *testing.T) *node {
 	return n
 }
 
-// The continuation of TestRoles in time: all that acts later, made by each role that can, stops when its author
+// The continuation of TestBudgetRoles in time: all that acts later, made by each role that can, stops when its author
 // loses the right in any way, and what is adopted goes on.
 func TestRolesLater(t *testing.T) {
 	t.Parallel()

@@ -152,7 +152,7 @@ func contentType(id string) string {
 
 // A request that is retried with its idempotency key gets the same response, and changes nothing
 // again: the audit log has no further record.
-func TestEveryChangeOnce(t *testing.T) {
+func TestBudgetEveryChangeOnce(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	records := func() any { return n.do("GET", "/v1/audit/verify", "").want(200).get("records") }

@@ -56,7 +56,7 @@ var links = []string{"own", "shared", "foreign"}
 
 // Every operation of the API, as every role, on links of one's own, shared and foreign ones. What is
 // expected follows from the table rights, so a new route must state who may call it.
-func TestRoles(t *testing.T) {
+func TestBudgetRoles(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	n.do("PUT", "/v1/spaces/brand", `{"title":"Brand"}`).want(200)
@@ -87,7 +87,7 @@ func TestRoles(t *testing.T) {
 			for _, r := range routes {
 				want, ok := rights[r.id]
 				if !ok {
-					continue // TestScopes fails
+					continue // TestBudgetScopes fails
 				}
 				scopes := strings.Fields(want.scopes)
 				allowed := want.scopes == "" || who.scopes == "admin" || slices.ContainsFunc(scopes, func(s string) bool { return slices.Contains(strings.Fields(who.scopes), s) })

@@ -477,7 +477,7 @@ func testResultsOfMember(t *testing.T) {
 }
 
 // On Monday at eight, a campaign's report is sent once.
-func TestReportOnMonday(t *testing.T) { onOneDay(t, testReportOnMonday) }
+func TestBudgetReportOnMonday(t *testing.T) { onOneDay(t, testReportOnMonday) }
 
 func testReportOnMonday(t *testing.T) {
 	monday := time.Until(time.Date(2026, 12, 7, 7, 58, 0, 0, time.UTC))

@@ -418,7 +418,7 @@ func (n *node) tokenWith(body string) string {
 }
 
 // Every operation of the API, without a token and with each scope.
-func TestScopes(t *testing.T) {
+func TestBudgetScopes(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	tokens := map[auth.Scope]string{}
@@ -466,7 +466,7 @@ func TestScopesWithinDomains(t *testing.T) {
 	for _, r := range n.routes() {
 		want, ok := rights[r.id]
 		if !ok {
-			continue // TestScopes fails
+			continue // TestBudgetScopes fails
 		}
 		limited := []string{"links:read", "links:write", "clicks:read"}
 		reachable := want.scopes == "" || slices.ContainsFunc(strings.Fields(want.scopes), func(s string) bool { return slices.Contains(limited, s) })

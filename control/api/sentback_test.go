@@ -38,7 +38,7 @@ var objects = []struct{ path, method, make, body, change string }{
 }
 
 // What reading an object returns can be changed and sent back, to each operation that changes it.
-func TestSentBack(t *testing.T) {
+func TestBudgetSentBack(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	n.do("PUT", "/v1/spaces/brand", `{}`).want(200)

@@ -82,7 +82,7 @@ func TestSurprisingVersion(t *testing.T) {
 }
 
 // Without visits, known browsers and apps tell whether a version would refuse nearly everybody.
-func TestSurprisingVersionWithoutVisits(t *testing.T) {
+func TestBudgetSurprisingVersionWithoutVisits(t *testing.T) {
 	t.Parallel()
 	n := open(t)
 	rule := func(when, then string) string { return "  - when: " + when + "\n    then: " + then + "\n" }
