@@ -35,14 +35,16 @@ func (c *comparison) judgeTogether(a audience, effects []effect, o *occasion) Fi
 		return ""
 	}
 	total.assumptions = c.assumptionsOf(total.mainCause().filter, o)
-	switch {
-	case o != nil && total.isHeavy():
+	var clauses []string
+	if o != nil {
+		clauses = o.clauses
 		total.isAtMost = o.addresses != nil || o.sharesAddress
-		return total.finding(o.clauses...)
+	}
+	switch {
 	case total.isHeavy():
-		return total.finding()
-	case o == nil && total.tipsBalance():
-		return total.finding(total.inAll())
+		return total.finding(clauses...)
+	case (o == nil || o.mayBeNow()) && total.tipsBalance():
+		return total.finding(append([]string{total.inAll()}, clauses...)...)
 	}
 	return ""
 }

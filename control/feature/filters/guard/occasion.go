@@ -30,6 +30,9 @@ type occasion struct {
 	moments []time.Time
 }
 
+// mayBeNow reports whether the occasion only fills in what edges do not record, and so may be the present.
+func (o *occasion) mayBeNow() bool { return o.moments == nil && o.traffic == 0 && !o.sharesAddress }
+
 const (
 	onceLimited        = "that happens once a limit for all visitors together is reached"
 	onceAddressLimited = "that happens if they share an address, as behind a proxy, and its limit is reached"
