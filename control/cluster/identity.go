@@ -170,8 +170,11 @@ func (n *Node) Keys() *identity.Keys { return n.secure.keys }
 func (s *secure) close() error {
 	var errs []error
 	for _, l := range []*identity.Listener{s.peers, s.feed} {
-		if l != nil {
-			errs = append(errs, l.Close())
+		if l == nil {
+			continue
+		}
+		if err := l.Close(); !errors.Is(err, net.ErrClosed) { // A start that failed has closed its sockets already.
+			errs = append(errs, err)
 		}
 	}
 	return errors.Join(errs...)
