@@ -152,7 +152,7 @@
 				</Note>{/each}
 			{#each found as alarm, i (i)}
 				<Note kind={alarm.bad ? 'bad' : 'warn'} title={alarm.title}>
-					{[alarm.detail, alarm.way].filter(Boolean).join(' ')}
+					{[alarm.detail, alarm.way].filter(Boolean).join(' — ')}
 				</Note>
 			{/each}
 		{:else}
