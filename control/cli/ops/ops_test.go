@@ -85,7 +85,6 @@ func TestClusterAlertsFire(t *testing.T) {
 		`suodi_state_diverged`:                                           {"0x4500", "1x4500"},
 		`suodi_clock_skew_seconds`:                                       {"0.2x4500", "7200x4500"},
 		`suodi_cluster_time_seconds`:                                     {"1+60x4500", "7200+60x4500"},
-		`suodi_edge_disk_hung_seconds`:                                   {"0x4500", "40x4500"},
 		`suodi_edge_table_whole`:                                         {"1x4500", "0x4500"},
 		`suodi_edge_table_saved`:                                         {"1x4500", "0x4500"},
 		`suodi_edge_disk_hung_seconds`:                                   {"0x4500", "60x4500"},
