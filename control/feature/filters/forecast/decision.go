@@ -35,7 +35,12 @@ func decisionOf(verdict *model.Verdict) Decision {
 	return d
 }
 
-// Decide returns what a filter decides about each of some requests, if it is the only one of a setup.
+// failuresTried is how often a filter may fail before its failures are taken to repeat. Each costs a new instance, which
+// can take milliseconds, so that a thousand visits by one crawler would use up the time of a forecast.
+const failuresTried = 20
+
+// Decide returns what a filter decides about each of some requests, if it is the only one of a setup. One that keeps
+// failing is taken to fail again for a user agent whose last visit it has failed on.
 func Decide(
 	ctx context.Context, setup *model.Setup, filter wasm.Binding, requests []*model.Request,
 ) (decisions []Decision, err error) {
@@ -44,12 +49,23 @@ func Decide(
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, edge.Close()) }()
+	failures, lastOf := 0, map[string]Decision{}
 	for _, request := range requests {
+		agent := string(request.Header("User-Agent"))
+		if last := lastOf[agent]; last.Failed && failures >= failuresTried {
+			decisions = append(decisions, last)
+			continue
+		}
 		result, err := edge.Answer(ctx, request)
 		if err != nil {
 			return nil, err
 		}
-		decisions = append(decisions, decisionOf(&result.Verdict))
+		decision := decisionOf(&result.Verdict)
+		if decision.Failed {
+			failures++
+		}
+		lastOf[agent] = decision
+		decisions = append(decisions, decision)
 	}
 	return decisions, nil
 }

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,9 @@ import (
 
 // forecastTimeout is how long a whole forecast may take.
 const forecastTimeout = 6 * time.Second
+
+// ErrTooSlow says that a forecast was not finished in its time.
+var ErrTooSlow = errors.New("the filters are too slow for a forecast")
 
 // Forecaster makes forecasts with the state and the edges of an Admitter. It is safe for concurrent use.
 type Forecaster struct {
@@ -43,6 +47,9 @@ func (f *Forecaster) Start(ctx context.Context, candidate *vetting.Candidate) *P
 	go func() {
 		defer close(pending.done)
 		forecast, err := f.forecast(ctx, candidate)
+		if errors.Is(err, context.DeadlineExceeded) {
+			err = ErrTooSlow
+		}
 		if err != nil {
 			forecast = Empty()
 			forecast.Unavailable = err.Error()

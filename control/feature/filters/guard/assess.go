@@ -43,7 +43,7 @@ func (a *Assessor) Assess(ctx context.Context, change Change) ([]Finding, error)
 		return nil, ctx.Err()
 	case change.IsUrgent:
 	case errors.Is(failure, context.DeadlineExceeded):
-		found = append(found, unknown(errors.New("the filters are too slow for a forecast")))
+		found = append(found, unknown(forecast.ErrTooSlow))
 	case failure != nil:
 		found = append(found, unknown(failure))
 	case unheard != nil:
