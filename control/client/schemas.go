@@ -4401,7 +4401,7 @@ type ReplayReport struct {
 	// Time of the earliest request.
 	From time.Time `json:"from"`
 	// Facts that a version reads and the log lacks, or has only in part. They were taken as
-	// empty, so decisions by them may be wrong.
+	// empty, and the scheme as https, so decisions by them may be wrong.
 	Lacking []string `json:"lacking"`
 	// Requests in the log.
 	Lines int `json:"lines"`
