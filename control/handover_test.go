@@ -46,7 +46,8 @@ func TestClusterSlowLeaderHandsOver(t *testing.T) {
 	c.awaitText(1, "/v1/cluster", "node n1 reports an error: the disk is slow")
 	c.awaitText(0, "/metrics", "\nsuodi_raftstore_disk_slow 1")
 	metrics := c.ask(2, "GET", "/metrics", "", http.StatusOK)
-	if !strings.Contains(metrics, "\nsuodi_raftstore_elections_total ") || strings.Contains(metrics, "elections_total 0") {
+	isExported := strings.Contains(metrics, "\nsuodi_raftstore_elections_total ")
+	if !isExported || strings.Contains(metrics, "elections_total 0") {
 		t.Errorf("the metrics count no election: %s", metrics)
 	}
 }

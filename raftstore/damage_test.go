@@ -160,7 +160,8 @@ func (l *rawLog) change(bolt *raftboltdb.BoltStore, random *rand.Rand) error {
 	}
 	var entries []*raft.Log
 	for range 1 + random.IntN(1<<random.IntN(11)) {
-		entries = append(entries, &raft.Log{Index: l.next, Term: 1, Data: make([]byte, random.IntN(1<<random.IntN(14)))})
+		data := make([]byte, random.IntN(1<<random.IntN(14)))
+		entries = append(entries, &raft.Log{Index: l.next, Term: 1, Data: data})
 		l.next++
 	}
 	return bolt.StoreLogs(entries)

@@ -116,8 +116,8 @@ func NewHost(config Config) (host *Host, err error) {
 	return h, nil
 }
 
-// AssumeTraffic replaces Config.Traffic and Config.FromOneAddress. Unlike the other methods, it must not be called while
-// a visit is in a slot: it is for hosts that try filters out.
+// AssumeTraffic replaces Config.Traffic and Config.FromOneAddress. Unlike the other methods, it must not be called
+// while a visit is in a slot: it is for hosts that try filters out.
 func (h *Host) AssumeTraffic(visitsPerSecond float64, fromOneAddress bool) {
 	h.config.Traffic = visitsPerSecond
 	h.config.FromOneAddress = fromOneAddress

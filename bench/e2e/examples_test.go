@@ -171,7 +171,8 @@ func (s *setting) listAndExport() {
 	}
 	for path, item := range description.Paths {
 		verb, _, _ := strings.Cut(item.Get.OperationID, "-")
-		needsMore := slices.ContainsFunc(item.Get.Parameters, func(p struct{ Required bool }) bool { return p.Required })
+		isRequired := func(p struct{ Required bool }) bool { return p.Required }
+		needsMore := slices.ContainsFunc(item.Get.Parameters, isRequired)
 		if (verb == "list" || verb == "export") && !needsMore {
 			paths = append(paths, path)
 		}

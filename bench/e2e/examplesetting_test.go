@@ -83,7 +83,8 @@ const (
 		" suodi link edit --tag spring --set title=Spring --yes --json | " + firstID
 	needsPeople = "suodi space set brand; suodi link create https://example.org/ --slug spring; for name in Anna Li; do" +
 		` code=$(suodi user invite $name --role editor | grep -o '#[^ ]*' | cut -c 2-);` +
-		` curl -sS --json '{"code": "'$code'", "password": "correct horse battery"}' $SUODI_ADDR/v1/invitations/accept; done`
+		` curl -sS --json '{"code": "'$code'", "password": "correct horse battery"}'` +
+		` $SUODI_ADDR/v1/invitations/accept; done`
 	needsSite = "suodi domain set shop.example.com --origin http://10.0.0.5:8080;" +
 		" suodi link create https://example.org/"
 	needsPull          = "suodi domain set s.old.example; suodi import --from SERVICE --from-token KEY --domain s.old.example --dry-run"

@@ -31,7 +31,8 @@ func (w workerTrial) withholdImportedRules() {
 	for host, to := range map[string]string{"b.example": "theirs", domain: "ours"} {
 		rule := "RewriteRule ^p/([0-9]+)$ https://" + to + ".example.org/$1 [R=301,L]\n"
 		must(w.t, os.WriteFile(file, []byte(rule), 0o600))
-		if failure := launchTool(w.t, env, plainProgram(w.t, "suodi"), "import", file, "--domain", host); failure != "" {
+		failure := launchTool(w.t, env, plainProgram(w.t, "suodi"), "import", file, "--domain", host)
+		if failure != "" {
 			w.t.Fatal(failure)
 		}
 	}

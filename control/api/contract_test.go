@@ -406,15 +406,7 @@ func TestBudgetContract(t *testing.T) {
 			for name, value := range seen {
 				path, body = strings.ReplaceAll(path, "{"+name+"}", value), strings.ReplaceAll(body, "{"+name+"}", value)
 			}
-			a := n.do(r.method, path, body, "Content-Type", contentType(r.id))
-			switch {
-			case r.fails != 0:
-				a.problem(r.fails)
-			case a.status/100 != 2:
-				t.Errorf("%s: %d: %s", a.what, a.status, a.body)
-			case a.header.Get("Content-Type") == "application/json":
-				note(a.get(), seen)
-			}
+			n.do(r.method, path, body, "Content-Type", contentType(r.id)).meets(t, r.fails, seen)
 		})
 	}
 	for path, item := range described().document["paths"].(map[string]any) {
@@ -424,25 +416,44 @@ func TestBudgetContract(t *testing.T) {
 			if !known[id] {
 				t.Errorf("%s %s: add a request that %s answers with success to asked, or to once if it supports idempotency keys", method, path, id)
 			}
-			t.Run("bad "+id, func(t *testing.T) {
-				n := n.in(t)
-				filled := strings.NewReplacer("{domain}", "go.example.com", "{entry}", "0", "{slot}", "1", "{version}", "1", "{", "", "}", "").Replace(path)
-				n.do(method, filled+"?nonsense=1", "").problem(http.StatusUnprocessableEntity)
-				body, _ := operation["requestBody"].(map[string]any)
-				content, _ := body["content"].(map[string]any)
-				for kind := range content {
-					if a := n.do(method, filled, "", "Content-Type", kind); a.status == http.StatusUnsupportedMediaType {
-						t.Errorf("%s refuses %s, which openapi.json lists", a.what, kind)
-					}
-				}
-				if content["application/json"] == nil {
-					return
-				}
-				for _, bad := range []string{"{", "null", "[]", `{"nonsense":{"nonsense":1}}`, `{"url":1,"fields":null,"filters":[null]}`, "a\xffb"} {
-					n.do(method, filled, bad)
-				}
-			})
+			t.Run("bad "+id, func(t *testing.T) { n.in(t).sendNonsense(method, path, operation) })
 		}
+	}
+}
+
+// meets checks that an answer is a problem of some status or, if that is 0, a success, whose values it notes.
+func (a *answer) meets(t *testing.T, fails int, seen map[string]string) {
+	t.Helper()
+	switch {
+	case fails != 0:
+		a.problem(fails)
+	case a.status/100 != 2:
+		t.Errorf("%s: %d: %s", a.what, a.status, a.body)
+	case a.header.Get("Content-Type") == "application/json":
+		note(a.get(), seen)
+	}
+}
+
+// sendNonsense sends an operation what it cannot accept, and each type of content that it is said to.
+func (n *node) sendNonsense(method, path string, operation map[string]any) {
+	filled := strings.NewReplacer(
+		"{domain}", "go.example.com", "{entry}", "0", "{slot}", "1", "{version}", "1", "{", "", "}", "",
+	).Replace(path)
+	n.do(method, filled+"?nonsense=1", "").problem(http.StatusUnprocessableEntity)
+	body, _ := operation["requestBody"].(map[string]any)
+	content, _ := body["content"].(map[string]any)
+	for kind := range content {
+		if a := n.do(method, filled, "", "Content-Type", kind); a.status == http.StatusUnsupportedMediaType {
+			n.t.Errorf("%s refuses %s, which openapi.json lists", a.what, kind)
+		}
+	}
+	if content["application/json"] == nil {
+		return
+	}
+	for _, bad := range []string{
+		"{", "null", "[]", `{"nonsense":{"nonsense":1}}`, `{"url":1,"fields":null,"filters":[null]}`, "a\xffb",
+	} {
+		n.do(method, filled, bad)
 	}
 }
 

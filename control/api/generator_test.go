@@ -363,7 +363,8 @@ func generate(n *node, seed uint64) *generator {
 	n.t.Helper()
 	g := &generator{
 		node: n, random: rand.New(rand.NewPCG(seed, 0)),
-		paths: map[string][]string{}, links: map[home][]string{}, fields: map[string]int{}, pages: map[string][]string{},
+		paths: map[string][]string{}, links: map[home][]string{},
+		fields: map[string]int{}, pages: map[string][]string{},
 	}
 	g.installation()
 	homes := slices.Concat(theirHomes, ourHomes)

@@ -85,45 +85,61 @@ func TestBudgetRoles(t *testing.T) {
 			}
 			maker.do("POST", "/v1/links", `{"slug":"`+own+`","url":"https://example.org/"`+strings.TrimSuffix(","+place, ",")+`}`).want(201)
 			for _, r := range routes {
-				want, ok := rights[r.id]
-				if !ok {
-					continue // TestBudgetScopes fails
-				}
-				scopes := strings.Fields(want.scopes)
-				allowed := want.scopes == "" || who.scopes == "admin" || slices.ContainsFunc(scopes, func(s string) bool { return slices.Contains(strings.Fields(who.scopes), s) })
-				allowed = allowed && (!who.limited || want.limited != "no" && want.limited != "token") && (domain == "go.example.com" || want.limited != "no")
-				writes := len(scopes) > 0 && !slices.ContainsFunc(scopes, func(s string) bool { return s != "links:write" && slices.Contains(strings.Fields(who.scopes), s) })
-				allowed = allowed && (!who.makes || !writes || r.id == "create-link" || r.id == "create-links")
-				allowed = allowed || strings.HasSuffix(r.path, "/tokens") || strings.Contains(r.path, "/tokens/") && !strings.Contains(r.path, "join") // of their own
-				allowed = allowed || who.manages && want.limited == "people"
-				if who.limited && r.id == "purge-trash" {
-					continue // the handler refuses it
-				}
-				for _, l := range links {
-					at, slug := "go.example.com", l
-					if l == "own" {
-						at, slug = domain, own
-					}
-					path := strings.Replace(r.in(at), "/"+at+"/none", "/"+at+"/"+slug, 1)
-					if !strings.Contains(r.path, "{slug}") && l != "own" {
-						continue
-					}
-					on := allowed
-					if strings.Contains(r.path, "{slug}") && who.scopes != "admin" {
-						reach := who.sees
-						if slices.Contains(scopes, "links:write") {
-							reach = who.changes
-						}
-						on = allowed && slices.Contains(reach, l)
-					}
-					a := m.try(r.method, path)
-					refused := a.status == 403 || a.status == 404 && strings.Contains(string(a.body), "or you do not have access to it")
-					if refused == on {
-						t.Errorf("%s on %s: %d %.200s; allowed must be %t", r.id, l, a.status, a.body, on)
-					}
-				}
+				m.checkRole(who, r, domain, own)
 			}
 		})
+	}
+}
+
+func (who someone) has(scope string) bool { return slices.Contains(strings.Fields(who.scopes), scope) }
+
+// mayCall reports whether somebody whose links are on a domain may call a route at all.
+func (who someone) mayCall(r route, domain string) bool {
+	want := rights[r.id]
+	scopes := strings.Fields(want.scopes)
+	allowed := want.scopes == "" || who.scopes == "admin" || slices.ContainsFunc(scopes, who.has)
+	allowed = allowed && (!who.limited || want.limited != "no" && want.limited != "token")
+	allowed = allowed && (domain == "go.example.com" || want.limited != "no")
+	hasOtherScope := slices.ContainsFunc(scopes, func(s string) bool { return s != "links:write" && who.has(s) })
+	writes := len(scopes) > 0 && !hasOtherScope
+	allowed = allowed && (!who.makes || !writes || r.id == "create-link" || r.id == "create-links")
+	isForOwnTokens := strings.HasSuffix(r.path, "/tokens") ||
+		strings.Contains(r.path, "/tokens/") && !strings.Contains(r.path, "join")
+	return allowed || isForOwnTokens || who.manages && want.limited == "people"
+}
+
+// reaches reports whether a route may be about one of links, for somebody who may call it.
+func (who someone) reaches(r route, link string) bool {
+	switch {
+	case !strings.Contains(r.path, "{slug}") || who.scopes == "admin":
+		return true
+	case slices.Contains(strings.Fields(rights[r.id].scopes), "links:write"):
+		return slices.Contains(who.changes, link)
+	}
+	return slices.Contains(who.sees, link)
+}
+
+// checkRole calls a route on each of links. The node is signed in as somebody who has a link of their own on a domain.
+func (n *node) checkRole(who someone, r route, domain, own string) {
+	if _, isListed := rights[r.id]; !isListed {
+		return // TestBudgetScopes fails
+	}
+	if who.limited && r.id == "purge-trash" {
+		return // the handler refuses it
+	}
+	for _, l := range links {
+		at, slug := "go.example.com", l
+		if l == "own" {
+			at, slug = domain, own
+		} else if !strings.Contains(r.path, "{slug}") {
+			continue
+		}
+		allowed := who.mayCall(r, domain) && who.reaches(r, l)
+		a := n.try(r.method, strings.Replace(r.in(at), "/"+at+"/none", "/"+at+"/"+slug, 1))
+		isHidden := a.status == 404 && strings.Contains(string(a.body), "or you do not have access to it")
+		if refused := a.status == 403 || isHidden; refused == allowed {
+			n.t.Errorf("%s on %s: %d %.200s; allowed must be %t", r.id, l, a.status, a.body, allowed)
+		}
 	}
 }
 

@@ -215,7 +215,8 @@ func TestForecast(t *testing.T) {
 		// Version 2 is not in force, so version 3 is compared with version 1.
 		out := n.push("x", ruleSet("x", "wechat")).want(201).is("10", "forecast", "visits").is("4", "forecast", "changed").
 			is("map[pass→deny:4]", "forecast", "from_to").is("wechat", "forecast", "examples", 0, "platform").
-			is("agent 0 MicroMessenger/8.0.49", "forecast", "examples", 0, "user_agent").is("CN", "forecast", "examples", 0, "country")
+			is("agent 0 MicroMessenger/8.0.49", "forecast", "examples", 0, "user_agent").
+			is("CN", "forecast", "examples", 0, "country")
 		if strings.Contains(string(out.body), "203.0.113") {
 			t.Errorf("the response contains an address: %s", out.body)
 		}

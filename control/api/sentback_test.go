@@ -64,39 +64,48 @@ func TestBudgetSentBack(t *testing.T) {
 		got := n.do("GET", path, "").want(200)
 		for _, method := range []string{"PUT", "PATCH"} {
 			op, _ := described().find([]string{"paths", o.path, strings.ToLower(method), "requestBody", "content", "application/json"}).(map[string]any)
-			if op == nil {
-				continue
-			}
-			var read, change map[string]any
-			if err := errors.Join(json.Unmarshal(got.body, &read), json.Unmarshal([]byte(o.change), &change)); err != nil {
-				t.Fatal(err)
-			}
-			for _, changed := range []bool{true, false} { // and back again
-				want, sent := settled(t, got.body), maps.Clone(read)
-				for name, value := range change {
-					if changed {
-						want[name], sent[name] = value, value
-					} else if _, had := read[name]; !had && method == "PATCH" {
-						sent[name] = nil
-					}
-				}
-				body, err := json.Marshal(sent)
-				if err != nil {
-					t.Fatal(err)
-				}
-				if a := n.do(method, path, string(body)); a.status != 200 {
-					t.Errorf("%s refuses %s: %s", a.what, body, a.body)
-				}
-				if is := settled(t, n.do("GET", path, "").want(200).body); !reflect.DeepEqual(want, is) {
-					t.Errorf("%s %s: got\n%v, want\n%v", method, path, is, want)
-				}
+			if op != nil {
+				n.changeAndBack(t, method, path, got.body, o.change)
 			}
 		}
 	}
+	checkAllAreSentBack(t, known)
+}
+
+// changeAndBack sends an object as it was read, first with a change and then without.
+func (n *node) changeAndBack(t *testing.T, method, path string, object []byte, changeJSON string) {
+	t.Helper()
+	var read, change map[string]any
+	if err := errors.Join(json.Unmarshal(object, &read), json.Unmarshal([]byte(changeJSON), &change)); err != nil {
+		t.Fatal(err)
+	}
+	for _, changed := range []bool{true, false} {
+		want, sent := settled(t, object), maps.Clone(read)
+		for name, value := range change {
+			if changed {
+				want[name], sent[name] = value, value
+			} else if _, had := read[name]; !had && method == "PATCH" {
+				sent[name] = nil
+			}
+		}
+		body := jsonOf(sent)
+		if a := n.do(method, path, body); a.status != 200 {
+			t.Errorf("%s refuses %s: %s", a.what, body, a.body)
+		}
+		if is := settled(t, n.do("GET", path, "").want(200).body); !reflect.DeepEqual(want, is) {
+			t.Errorf("%s %s: got\n%v, want\n%v", method, path, is, want)
+		}
+	}
+}
+
+// checkAllAreSentBack names the paths that can be read and written, but are not known.
+func checkAllAreSentBack(t *testing.T, known map[string]bool) {
+	t.Helper()
 	for path, item := range described().document["paths"].(map[string]any) {
 		for _, method := range []string{"put", "patch"} {
 			methods := item.(map[string]any)
-			if methods["get"] != nil && methods[method] != nil && !known[path] && !strings.HasSuffix(path, "/files/{path}") {
+			isReadAndWritten := methods["get"] != nil && methods[method] != nil
+			if isReadAndWritten && !known[path] && !strings.HasSuffix(path, "/files/{path}") {
 				t.Errorf("add an object to objects for %s", path)
 			}
 		}

@@ -19,7 +19,9 @@ func (e *edge) sampled(t *testing.T, n, inWeChat int) {
 	e.set(func() {
 		e.visits = nil
 		for i := range n {
-			v := abi.Visit{Facts: abi.AllFacts, Host: []byte("go.example.com"), Path: []byte("/a"), UserAgent: []byte(safari)}
+			v := abi.Visit{
+				Facts: abi.AllFacts, Host: []byte("go.example.com"), Path: []byte("/a"), UserAgent: []byte(safari),
+			}
 			if i < inWeChat {
 				v.UserAgent = []byte(safari + " MicroMessenger/8.0.49")
 			}

@@ -108,7 +108,9 @@ func Follow(ctx context.Context, config FollowConfig, replica Replica) error {
 	pause, at, failed := minBackoff, 0, 0 // attempts that failed in a row
 	for ctx.Err() == nil && !config.leaves() {
 		upstream := config.Upstreams[at]
-		f := &follower{config: config, upstreams: known, replica: replica, unsealer: unsealer{verifier: config.Verifier}}
+		f := &follower{
+			config: config, upstreams: known, replica: replica, unsealer: unsealer{verifier: config.Verifier},
+		}
 		err := f.follow(ctx, at)
 		if ctx.Err() != nil || config.leaves() {
 			break

@@ -28,7 +28,8 @@ type difference struct {
 // bucketHashes returns the hashes of some buckets as the source has them now, for an edge that doubts its upstream.
 func (s *Server) bucketHashes(buckets []uint32) (hashes []uint64, at link.Revision, err error) {
 	if len(buckets) > maxRepairs {
-		return nil, at, status.Errorf(codes.InvalidArgument, "look: %d buckets; the limit is %d", len(buckets), maxRepairs)
+		return nil, at, status.Errorf(codes.InvalidArgument,
+			"look: %d buckets; the limit is %d", len(buckets), maxRepairs)
 	}
 	snapshot, err := s.config.Source.Snapshot()
 	if err != nil {

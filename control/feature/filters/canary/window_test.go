@@ -29,7 +29,8 @@ func TestWindow(t *testing.T) {
 			reading("a", 1, passed(1000), denied(50)),
 		}, canary.Tally{}, canary.Tally{}},
 		{"later visits count", nil, []canary.Reading{
-			reading("a", 1, passed(1000), denied(50)), reading("a", 1, passed(1100), denied(51)), reading("a", 1, passed(1300), denied(57)),
+			reading("a", 1, passed(1000), denied(50)), reading("a", 1, passed(1100), denied(51)),
+			reading("a", 1, passed(1300), denied(57)),
 		}, passed(300), denied(7)},
 		{"a canary that appears counts from 0", nil, []canary.Reading{
 			onlyInForce("a", 1000), reading("a", 1, passed(1100), denied(5)),
@@ -43,7 +44,8 @@ func TestWindow(t *testing.T) {
 			reading("a", 1, passed(10), denied(1)), onlyInForce("b", 1000),
 		}, passed(10), denied(1)},
 		{"an edge that has not reported yet is ignored", nil, []canary.Reading{
-			{Edge: "a", Boot: 1}, reading("a", 1, passed(1000), denied(50)), {Edge: "a", Boot: 1}, reading("a", 1, passed(1001), denied(52)),
+			{Edge: "a", Boot: 1}, reading("a", 1, passed(1000), denied(50)),
+			{Edge: "a", Boot: 1}, reading("a", 1, passed(1001), denied(52)),
 		}, passed(1), denied(2)},
 		{"after a restart, counting continues from the first reading", nil, []canary.Reading{
 			reading("a", 1, passed(1000), denied(100)), reading("a", 1, passed(1010), denied(101)),
@@ -58,7 +60,8 @@ func TestWindow(t *testing.T) {
 			reading("a", 1, passed(1000), denied(100)), reading("a", 1, passed(7), denied(101)),
 		}, passed(0), denied(1)},
 		{"and is the new baseline", nil, []canary.Reading{
-			reading("a", 1, passed(1000), denied(100)), reading("a", 1, passed(7), denied(101)), reading("a", 1, passed(10), denied(101)),
+			reading("a", 1, passed(1000), denied(100)), reading("a", 1, passed(7), denied(101)),
+			reading("a", 1, passed(10), denied(101)),
 		}, passed(3), denied(1)},
 		{"other counters are unaffected", nil, []canary.Reading{
 			reading("a", 1, canary.Tally{Passed: 1000, Routed: 901}, passed(0)),
