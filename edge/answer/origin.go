@@ -7,7 +7,6 @@ import (
 
 	"suodi/control/protocol/feed/explain"
 	"suodi/control/protocol/feed/feedpb"
-	"suodi/edge/page"
 )
 
 // A site is a domain with an origin. Links and rules answer what they match there, and the door passes all other
@@ -34,6 +33,7 @@ type Passage struct {
 	Encrypted bool       // the visitor's connection is, at least up to a trusted proxy
 	// IfMissing says that a link applies if the origin answers 404 or 410: see AnswerMissing.
 	IfMissing bool
+	Account   Account
 
 	domain *domain
 	line   *LogLine // waits for the status; nil: the request is not logged
@@ -112,33 +112,6 @@ func (a *Answerer) AnswerMissing(request *Request, response *Response) (replaces
 	request.isMissing, request.isRepeated = true, true
 	a.Answer(request, response)
 	return response.Passage.Site == nil
-}
-
-// EndPassage writes a passed request to the access log, with the status that the visitor got.
-func (a *Answerer) EndPassage(passage *Passage, status int) {
-	if passage.line != nil {
-		passage.line.Status = status
-		a.config.AccessLog.Record(passage.line)
-	}
-}
-
-// ShowNotPassed turns a response with a Passage into a page with a status, because there is no answer of the origin.
-// It ends the passage, and reads neither links nor filters.
-func (a *Answerer) ShowNotPassed(request *Request, response *Response, status int) {
-	a.EndPassage(&response.Passage, status)
-	site := response.Passage.domain
-	kind := page.OriginDown
-	if status < statusInternalError {
-		kind = page.BadRequest
-	}
-	response.reset()
-	a.render(response, kind, &page.Data{Lang: page.Language(request.header("Accept-Language")), Brand: site.brand})
-	response.Status = status
-	for _, header := range site.headers {
-		if !header.isForCaches && response.Field(header.name) == nil {
-			response.add(header.name, header.value)
-		}
-	}
 }
 
 // checkMethod is the step for a visit to a link with another method than GET or HEAD. A link takes a POST with its

@@ -14,8 +14,10 @@ const (
 	LevelWorkers Level = 3
 	// LevelMethod answers the asks for method and scheme: see abi.AskedFact.
 	LevelMethod Level = 4
+	// LevelPools has several servers for a site, and the other settings that came with them: see NeedsPools.
+	LevelPools Level = 5
 	// LatestLevel is that of this program.
-	LatestLevel = LevelMethod
+	LatestLevel = LevelPools
 )
 
 // Below returns the ids of those of some edges, which are sorted by id, that have less than this level.

@@ -1,7 +1,24 @@
 package feed
 
+import "suodi/control/protocol/feed/feedpb"
+
 // OriginTrouble returns the last error of an edge whose requests to a domain's origin fail. The control plane knows
 // such an error by its beginning.
 func OriginTrouble(domain, reason string) string {
 	return "the origin of " + domain + " fails: " + reason
+}
+
+// PoolsOf returns the pools of an origin, sorted by path. The first is that of the whole site.
+func PoolsOf(origin *feedpb.Origin) []*feedpb.Pool {
+	if pools := origin.GetPools(); len(pools) > 0 || origin == nil {
+		return pools
+	}
+	return []*feedpb.Pool{{Urls: []string{origin.GetUrl()}}}
+}
+
+// NeedsPools reports whether a domain has settings that an edge below LevelPools would ignore.
+func NeedsPools(domain *feedpb.Domain) bool {
+	origin := domain.GetOrigin()
+	return domain.GetHttpsOnly() || domain.GetRedirectTo() != "" || len(origin.GetPools()) > 0 ||
+		origin.GetIdleSeconds() != 0 || len(origin.GetDroppedHeaders()) > 0 || origin.GetErrorPage() != ""
 }

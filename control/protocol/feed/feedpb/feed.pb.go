@@ -2282,14 +2282,15 @@ func (x *FilterStatus) GetCanary() bool {
 type Report struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Filters       []*FilterTally         `protobuf:"bytes,1,rep,name=filters,proto3" json:"filters,omitempty"`
-	Visits        uint64                 `protobuf:"varint,10,opt,name=visits,proto3" json:"visits,omitempty"`                                  // all answered visits
-	Failures      uint64                 `protobuf:"varint,11,opt,name=failures,proto3" json:"failures,omitempty"`                              // those of them answered with 5xx
-	LastError     string                 `protobuf:"bytes,12,opt,name=last_error,json=lastError,proto3" json:"last_error,omitempty"`            // the current error; empty: none
-	Repaired      uint64                 `protobuf:"varint,13,opt,name=repaired,proto3" json:"repaired,omitempty"`                              // number of repaired buckets that had diverged
-	ClicksWait    bool                   `protobuf:"varint,14,opt,name=clicks_wait,json=clicksWait,proto3" json:"clicks_wait,omitempty"`        // the edge, or one behind it, has clicks that it will not send soon
-	StaleSince    int64                  `protobuf:"varint,200,opt,name=stale_since,json=staleSince,proto3" json:"stale_since,omitempty"`       // since when it may lack changes, Unix nanoseconds; 0: it is not stale
-	RedirectTime  int64                  `protobuf:"varint,825,opt,name=redirect_time,json=redirectTime,proto3" json:"redirect_time,omitempty"` // nanoseconds, within which 99 of 100 redirects were answered lately; 0: there were none
-	Workers       []*WorkerReport        `protobuf:"bytes,1400,rep,name=workers,proto3" json:"workers,omitempty"`                               // those that have asked the edge since its program started, sorted by name
+	Visits        uint64                 `protobuf:"varint,10,opt,name=visits,proto3" json:"visits,omitempty"`                                     // all answered visits
+	Failures      uint64                 `protobuf:"varint,11,opt,name=failures,proto3" json:"failures,omitempty"`                                 // those of them answered with 5xx
+	LastError     string                 `protobuf:"bytes,12,opt,name=last_error,json=lastError,proto3" json:"last_error,omitempty"`               // the current error; empty: none
+	Repaired      uint64                 `protobuf:"varint,13,opt,name=repaired,proto3" json:"repaired,omitempty"`                                 // number of repaired buckets that had diverged
+	ClicksWait    bool                   `protobuf:"varint,14,opt,name=clicks_wait,json=clicksWait,proto3" json:"clicks_wait,omitempty"`           // the edge, or one behind it, has clicks that it will not send soon
+	StaleSince    int64                  `protobuf:"varint,200,opt,name=stale_since,json=staleSince,proto3" json:"stale_since,omitempty"`          // since when it may lack changes, Unix nanoseconds; 0: it is not stale
+	RedirectTime  int64                  `protobuf:"varint,825,opt,name=redirect_time,json=redirectTime,proto3" json:"redirect_time,omitempty"`    // nanoseconds, within which 99 of 100 redirects were answered lately; 0: there were none
+	Workers       []*WorkerReport        `protobuf:"bytes,1400,rep,name=workers,proto3" json:"workers,omitempty"`                                  // those that have asked the edge since its program started, sorted by name
+	OriginServers []*OriginServer        `protobuf:"bytes,1500,rep,name=origin_servers,json=originServers,proto3" json:"origin_servers,omitempty"` // of the sites that it has passed requests to or checks, failing ones first
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2387,6 +2388,90 @@ func (x *Report) GetWorkers() []*WorkerReport {
 	return nil
 }
 
+func (x *Report) GetOriginServers() []*OriginServer {
+	if x != nil {
+		return x.OriginServers
+	}
+	return nil
+}
+
+// OriginServer is what an edge knows of one server of a pool.
+type OriginServer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Domain        string                 `protobuf:"bytes,1,opt,name=domain,proto3" json:"domain,omitempty"`
+	Path          string                 `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"` // of its pool
+	Url           string                 `protobuf:"bytes,3,opt,name=url,proto3" json:"url,omitempty"`
+	FailingSince  int64                  `protobuf:"varint,4,opt,name=failing_since,json=failingSince,proto3" json:"failing_since,omitempty"` // when it was left out, Unix nanoseconds; 0: it gets requests
+	Failure       string                 `protobuf:"bytes,5,opt,name=failure,proto3" json:"failure,omitempty"`                                // why it is left out
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OriginServer) Reset() {
+	*x = OriginServer{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OriginServer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OriginServer) ProtoMessage() {}
+
+func (x *OriginServer) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OriginServer.ProtoReflect.Descriptor instead.
+func (*OriginServer) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *OriginServer) GetDomain() string {
+	if x != nil {
+		return x.Domain
+	}
+	return ""
+}
+
+func (x *OriginServer) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *OriginServer) GetUrl() string {
+	if x != nil {
+		return x.Url
+	}
+	return ""
+}
+
+func (x *OriginServer) GetFailingSince() int64 {
+	if x != nil {
+		return x.FailingSince
+	}
+	return 0
+}
+
+func (x *OriginServer) GetFailure() string {
+	if x != nil {
+		return x.Failure
+	}
+	return ""
+}
+
 // WorkerReport is what an edge knows of a worker, over all its instances.
 type WorkerReport struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2402,7 +2487,7 @@ type WorkerReport struct {
 
 func (x *WorkerReport) Reset() {
 	*x = WorkerReport{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2414,7 +2499,7 @@ func (x *WorkerReport) String() string {
 func (*WorkerReport) ProtoMessage() {}
 
 func (x *WorkerReport) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[26]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2427,7 +2512,7 @@ func (x *WorkerReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerReport.ProtoReflect.Descriptor instead.
 func (*WorkerReport) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{26}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *WorkerReport) GetName() string {
@@ -2497,7 +2582,7 @@ type FilterTally struct {
 
 func (x *FilterTally) Reset() {
 	*x = FilterTally{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2509,7 +2594,7 @@ func (x *FilterTally) String() string {
 func (*FilterTally) ProtoMessage() {}
 
 func (x *FilterTally) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[27]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2522,7 +2607,7 @@ func (x *FilterTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterTally.ProtoReflect.Descriptor instead.
 func (*FilterTally) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{27}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *FilterTally) GetName() string {
@@ -2633,7 +2718,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2645,7 +2730,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[28]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2658,7 +2743,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{28}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Ask) GetId() uint64 {
@@ -2753,7 +2838,7 @@ type WaitingClicks struct {
 
 func (x *WaitingClicks) Reset() {
 	*x = WaitingClicks{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2765,7 +2850,7 @@ func (x *WaitingClicks) String() string {
 func (*WaitingClicks) ProtoMessage() {}
 
 func (x *WaitingClicks) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[29]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2778,7 +2863,7 @@ func (x *WaitingClicks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingClicks.ProtoReflect.Descriptor instead.
 func (*WaitingClicks) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{29}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *WaitingClicks) GetSubjects() [][]byte {
@@ -2817,7 +2902,7 @@ type ExplainVisit struct {
 
 func (x *ExplainVisit) Reset() {
 	*x = ExplainVisit{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2829,7 +2914,7 @@ func (x *ExplainVisit) String() string {
 func (*ExplainVisit) ProtoMessage() {}
 
 func (x *ExplainVisit) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[30]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2842,7 +2927,7 @@ func (x *ExplainVisit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainVisit.ProtoReflect.Descriptor instead.
 func (*ExplainVisit) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{30}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ExplainVisit) GetDomain() string {
@@ -2941,7 +3026,7 @@ type TryAddresses struct {
 
 func (x *TryAddresses) Reset() {
 	*x = TryAddresses{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2953,7 +3038,7 @@ func (x *TryAddresses) String() string {
 func (*TryAddresses) ProtoMessage() {}
 
 func (x *TryAddresses) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[31]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2966,7 +3051,7 @@ func (x *TryAddresses) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TryAddresses.ProtoReflect.Descriptor instead.
 func (*TryAddresses) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{31}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TryAddresses) GetDomain() string {
@@ -3002,7 +3087,7 @@ type TriedAddress struct {
 
 func (x *TriedAddress) Reset() {
 	*x = TriedAddress{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3014,7 +3099,7 @@ func (x *TriedAddress) String() string {
 func (*TriedAddress) ProtoMessage() {}
 
 func (x *TriedAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[32]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3027,7 +3112,7 @@ func (x *TriedAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TriedAddress.ProtoReflect.Descriptor instead.
 func (*TriedAddress) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{32}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TriedAddress) GetStatus() uint32 {
@@ -3062,7 +3147,7 @@ type SampleVisits struct {
 
 func (x *SampleVisits) Reset() {
 	*x = SampleVisits{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3074,7 +3159,7 @@ func (x *SampleVisits) String() string {
 func (*SampleVisits) ProtoMessage() {}
 
 func (x *SampleVisits) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[33]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3087,7 +3172,7 @@ func (x *SampleVisits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SampleVisits.ProtoReflect.Descriptor instead.
 func (*SampleVisits) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{33}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *SampleVisits) GetCount() uint32 {
@@ -3121,7 +3206,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3133,7 +3218,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[34]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3146,7 +3231,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{34}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Answer) GetId() uint64 {
@@ -3219,7 +3304,7 @@ type ClickWindow struct {
 
 func (x *ClickWindow) Reset() {
 	*x = ClickWindow{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3231,7 +3316,7 @@ func (x *ClickWindow) String() string {
 func (*ClickWindow) ProtoMessage() {}
 
 func (x *ClickWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[35]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3244,7 +3329,7 @@ func (x *ClickWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickWindow.ProtoReflect.Descriptor instead.
 func (*ClickWindow) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{35}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ClickWindow) GetSpool() []byte {
@@ -3289,7 +3374,7 @@ type LeaseRequest struct {
 
 func (x *LeaseRequest) Reset() {
 	*x = LeaseRequest{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3301,7 +3386,7 @@ func (x *LeaseRequest) String() string {
 func (*LeaseRequest) ProtoMessage() {}
 
 func (x *LeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[36]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3314,7 +3399,7 @@ func (x *LeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRequest.ProtoReflect.Descriptor instead.
 func (*LeaseRequest) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{36}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *LeaseRequest) GetId() uint64 {
@@ -3353,7 +3438,7 @@ type LeaseClaim struct {
 
 func (x *LeaseClaim) Reset() {
 	*x = LeaseClaim{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3365,7 +3450,7 @@ func (x *LeaseClaim) String() string {
 func (*LeaseClaim) ProtoMessage() {}
 
 func (x *LeaseClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[37]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3378,7 +3463,7 @@ func (x *LeaseClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseClaim.ProtoReflect.Descriptor instead.
 func (*LeaseClaim) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{37}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *LeaseClaim) GetKey() []byte {
@@ -3421,7 +3506,7 @@ type LeaseGrant struct {
 
 func (x *LeaseGrant) Reset() {
 	*x = LeaseGrant{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3518,7 @@ func (x *LeaseGrant) String() string {
 func (*LeaseGrant) ProtoMessage() {}
 
 func (x *LeaseGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[38]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3531,7 @@ func (x *LeaseGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseGrant.ProtoReflect.Descriptor instead.
 func (*LeaseGrant) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{38}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *LeaseGrant) GetId() uint64 {
@@ -3489,7 +3574,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3501,7 +3586,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[39]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3514,7 +3599,7 @@ func (x *Lease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lease.ProtoReflect.Descriptor instead.
 func (*Lease) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{39}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Lease) GetId() uint64 {
@@ -3592,7 +3677,7 @@ type LeaseReport struct {
 
 func (x *LeaseReport) Reset() {
 	*x = LeaseReport{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3604,7 +3689,7 @@ func (x *LeaseReport) String() string {
 func (*LeaseReport) ProtoMessage() {}
 
 func (x *LeaseReport) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[40]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3617,7 +3702,7 @@ func (x *LeaseReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseReport.ProtoReflect.Descriptor instead.
 func (*LeaseReport) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{40}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *LeaseReport) GetRests() []*LeaseRest {
@@ -3656,7 +3741,7 @@ type LeaseRest struct {
 
 func (x *LeaseRest) Reset() {
 	*x = LeaseRest{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3668,7 +3753,7 @@ func (x *LeaseRest) String() string {
 func (*LeaseRest) ProtoMessage() {}
 
 func (x *LeaseRest) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[41]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3681,7 +3766,7 @@ func (x *LeaseRest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRest.ProtoReflect.Descriptor instead.
 func (*LeaseRest) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{41}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *LeaseRest) GetKey() []byte {
@@ -3732,7 +3817,7 @@ type ClickBatch struct {
 
 func (x *ClickBatch) Reset() {
 	*x = ClickBatch{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3744,7 +3829,7 @@ func (x *ClickBatch) String() string {
 func (*ClickBatch) ProtoMessage() {}
 
 func (x *ClickBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[42]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3757,7 +3842,7 @@ func (x *ClickBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickBatch.ProtoReflect.Descriptor instead.
 func (*ClickBatch) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{42}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ClickBatch) GetId() uint64 {
@@ -3833,7 +3918,7 @@ type PassedPaths struct {
 
 func (x *PassedPaths) Reset() {
 	*x = PassedPaths{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3845,7 +3930,7 @@ func (x *PassedPaths) String() string {
 func (*PassedPaths) ProtoMessage() {}
 
 func (x *PassedPaths) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[43]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3858,7 +3943,7 @@ func (x *PassedPaths) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedPaths.ProtoReflect.Descriptor instead.
 func (*PassedPaths) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{43}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PassedPaths) GetSites() []*SitePaths {
@@ -3881,7 +3966,7 @@ type SitePaths struct {
 
 func (x *SitePaths) Reset() {
 	*x = SitePaths{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3893,7 +3978,7 @@ func (x *SitePaths) String() string {
 func (*SitePaths) ProtoMessage() {}
 
 func (x *SitePaths) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[44]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3906,7 +3991,7 @@ func (x *SitePaths) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SitePaths.ProtoReflect.Descriptor instead.
 func (*SitePaths) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{44}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *SitePaths) GetDomain() string {
@@ -3954,7 +4039,7 @@ type MissingPath struct {
 
 func (x *MissingPath) Reset() {
 	*x = MissingPath{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3966,7 +4051,7 @@ func (x *MissingPath) String() string {
 func (*MissingPath) ProtoMessage() {}
 
 func (x *MissingPath) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[45]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3979,7 +4064,7 @@ func (x *MissingPath) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MissingPath.ProtoReflect.Descriptor instead.
 func (*MissingPath) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{45}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *MissingPath) GetPath() string {
@@ -4049,7 +4134,7 @@ type Referrer struct {
 
 func (x *Referrer) Reset() {
 	*x = Referrer{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4061,7 +4146,7 @@ func (x *Referrer) String() string {
 func (*Referrer) ProtoMessage() {}
 
 func (x *Referrer) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[46]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4074,7 +4159,7 @@ func (x *Referrer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Referrer.ProtoReflect.Descriptor instead.
 func (*Referrer) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{46}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Referrer) GetName() string {
@@ -4121,7 +4206,7 @@ type Sale struct {
 
 func (x *Sale) Reset() {
 	*x = Sale{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4133,7 +4218,7 @@ func (x *Sale) String() string {
 func (*Sale) ProtoMessage() {}
 
 func (x *Sale) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[47]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4146,7 +4231,7 @@ func (x *Sale) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sale.ProtoReflect.Descriptor instead.
 func (*Sale) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{47}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Sale) GetId() []byte {
@@ -4308,7 +4393,7 @@ type ClickPosition struct {
 
 func (x *ClickPosition) Reset() {
 	*x = ClickPosition{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4320,7 +4405,7 @@ func (x *ClickPosition) String() string {
 func (*ClickPosition) ProtoMessage() {}
 
 func (x *ClickPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[48]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4333,7 +4418,7 @@ func (x *ClickPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickPosition.ProtoReflect.Descriptor instead.
 func (*ClickPosition) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{48}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ClickPosition) GetFrom() uint64 {
@@ -4373,7 +4458,7 @@ type ClickReceipt struct {
 
 func (x *ClickReceipt) Reset() {
 	*x = ClickReceipt{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4385,7 +4470,7 @@ func (x *ClickReceipt) String() string {
 func (*ClickReceipt) ProtoMessage() {}
 
 func (x *ClickReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[49]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4398,7 +4483,7 @@ func (x *ClickReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClickReceipt.ProtoReflect.Descriptor instead.
 func (*ClickReceipt) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{49}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ClickReceipt) GetId() uint64 {
@@ -4461,7 +4546,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4473,7 +4558,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[50]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4486,7 +4571,7 @@ func (x *Nack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Nack.ProtoReflect.Descriptor instead.
 func (*Nack) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{50}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Nack) GetRevision() *Revision {
@@ -4525,13 +4610,15 @@ type Domain struct {
 	GuestUrl      string                 `protobuf:"bytes,310,opt,name=guest_url,json=guestUrl,proto3" json:"guest_url,omitempty"`             // address of the console where visitors report links; empty: they cannot
 	Origin        *Origin                `protobuf:"bytes,1300,opt,name=origin,proto3" json:"origin,omitempty"`                                // gets what no link or rule answers; absent: the domain is not a site
 	Headers       []*Header              `protobuf:"bytes,1301,rep,name=headers,proto3" json:"headers,omitempty"`                              // added to its answers, sorted by name
+	HttpsOnly     bool                   `protobuf:"varint,1302,opt,name=https_only,json=httpsOnly,proto3" json:"https_only,omitempty"`        // visitors without TLS are redirected to HTTPS, whoever made the certificate
+	RedirectTo    string                 `protobuf:"bytes,1303,opt,name=redirect_to,json=redirectTo,proto3" json:"redirect_to,omitempty"`      // a scheme and a host to which all its paths lead for good; empty: none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Domain) Reset() {
 	*x = Domain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4543,7 +4630,7 @@ func (x *Domain) String() string {
 func (*Domain) ProtoMessage() {}
 
 func (x *Domain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[51]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4556,7 +4643,7 @@ func (x *Domain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Domain.ProtoReflect.Descriptor instead.
 func (*Domain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{51}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Domain) GetName() string {
@@ -4692,21 +4779,40 @@ func (x *Domain) GetHeaders() []*Header {
 	return nil
 }
 
+func (x *Domain) GetHttpsOnly() bool {
+	if x != nil {
+		return x.HttpsOnly
+	}
+	return false
+}
+
+func (x *Domain) GetRedirectTo() string {
+	if x != nil {
+		return x.RedirectTo
+	}
+	return ""
+}
+
 // Origin is the server behind a domain.
 type Origin struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
-	Url             string                 `protobuf:"bytes,1,opt,name=url,proto3" json:"url,omitempty"`                                                   // a scheme, a host and perhaps a port
+	Url             string                 `protobuf:"bytes,1,opt,name=url,proto3" json:"url,omitempty"`                                                   // of its first server: a scheme, a host and perhaps a port
 	TlsName         string                 `protobuf:"bytes,2,opt,name=tls_name,json=tlsName,proto3" json:"tls_name,omitempty"`                            // that its certificate must have; empty: the host of the URL
 	Ca              string                 `protobuf:"bytes,3,opt,name=ca,proto3" json:"ca,omitempty"`                                                     // certificates in PEM, of which one must have signed its own; empty: those of the edge's system
 	TimeoutSeconds  uint32                 `protobuf:"varint,4,opt,name=timeout_seconds,json=timeoutSeconds,proto3" json:"timeout_seconds,omitempty"`      // how long it may be silent; 0: the default
 	ShortLinkHabits bool                   `protobuf:"varint,5,opt,name=short_link_habits,json=shortLinkHabits,proto3" json:"short_link_habits,omitempty"` // the domain's links are also found with + or stray characters after them
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Sorted by path, so the first is that of the whole site. Empty: the server at url gets everything. See feed.PoolsOf.
+	Pools          []*Pool  `protobuf:"bytes,6,rep,name=pools,proto3" json:"pools,omitempty"`
+	IdleSeconds    uint32   `protobuf:"varint,7,opt,name=idle_seconds,json=idleSeconds,proto3" json:"idle_seconds,omitempty"`         // how long a connection is kept for the next request at most; 0: the default
+	DroppedHeaders []string `protobuf:"bytes,8,rep,name=dropped_headers,json=droppedHeaders,proto3" json:"dropped_headers,omitempty"` // of its answers, which visitors do not get; in canonical case, sorted
+	ErrorPage      string   `protobuf:"bytes,9,opt,name=error_page,json=errorPage,proto3" json:"error_page,omitempty"`                // HTML for 502 to 504 and maintenance; empty: the edge's own page
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4718,7 +4824,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[52]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4731,7 +4837,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{52}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Origin) GetUrl() string {
@@ -4769,6 +4875,103 @@ func (x *Origin) GetShortLinkHabits() bool {
 	return false
 }
 
+func (x *Origin) GetPools() []*Pool {
+	if x != nil {
+		return x.Pools
+	}
+	return nil
+}
+
+func (x *Origin) GetIdleSeconds() uint32 {
+	if x != nil {
+		return x.IdleSeconds
+	}
+	return 0
+}
+
+func (x *Origin) GetDroppedHeaders() []string {
+	if x != nil {
+		return x.DroppedHeaders
+	}
+	return nil
+}
+
+func (x *Origin) GetErrorPage() string {
+	if x != nil {
+		return x.ErrorPage
+	}
+	return ""
+}
+
+// Pool is the servers that share the requests for a site, or for a path of it and everything below.
+type Pool struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Path          string                 `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`                               // whole segments, such as /blog, decoded and without a slash at the end; empty: the site
+	Urls          []string               `protobuf:"bytes,2,rep,name=urls,proto3" json:"urls,omitempty"`                               // each a scheme, a host and perhaps a port
+	Host          string                 `protobuf:"bytes,3,opt,name=host,proto3" json:"host,omitempty"`                               // the Host that they are asked for; empty: the visitor's
+	HealthPath    string                 `protobuf:"bytes,4,opt,name=health_path,json=healthPath,proto3" json:"health_path,omitempty"` // a request target that tells whether a server works; empty: only visitors' requests tell
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pool) Reset() {
+	*x = Pool{}
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pool) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pool) ProtoMessage() {}
+
+func (x *Pool) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pool.ProtoReflect.Descriptor instead.
+func (*Pool) Descriptor() ([]byte, []int) {
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *Pool) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *Pool) GetUrls() []string {
+	if x != nil {
+		return x.Urls
+	}
+	return nil
+}
+
+func (x *Pool) GetHost() string {
+	if x != nil {
+		return x.Host
+	}
+	return ""
+}
+
+func (x *Pool) GetHealthPath() string {
+	if x != nil {
+		return x.HealthPath
+	}
+	return ""
+}
+
 // Header is a header of a response.
 type Header struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4780,7 +4983,7 @@ type Header struct {
 
 func (x *Header) Reset() {
 	*x = Header{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4792,7 +4995,7 @@ func (x *Header) String() string {
 func (*Header) ProtoMessage() {}
 
 func (x *Header) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[53]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4805,7 +5008,7 @@ func (x *Header) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Header.ProtoReflect.Descriptor instead.
 func (*Header) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{53}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Header) GetName() string {
@@ -4834,7 +5037,7 @@ type DomainFile struct {
 
 func (x *DomainFile) Reset() {
 	*x = DomainFile{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4846,7 +5049,7 @@ func (x *DomainFile) String() string {
 func (*DomainFile) ProtoMessage() {}
 
 func (x *DomainFile) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[54]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4859,7 +5062,7 @@ func (x *DomainFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainFile.ProtoReflect.Descriptor instead.
 func (*DomainFile) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{54}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *DomainFile) GetPath() string {
@@ -4896,7 +5099,7 @@ type Blocklist struct {
 
 func (x *Blocklist) Reset() {
 	*x = Blocklist{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4908,7 +5111,7 @@ func (x *Blocklist) String() string {
 func (*Blocklist) ProtoMessage() {}
 
 func (x *Blocklist) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[55]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4921,7 +5124,7 @@ func (x *Blocklist) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocklist.ProtoReflect.Descriptor instead.
 func (*Blocklist) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{55}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Blocklist) GetBan() bool {
@@ -4956,7 +5159,7 @@ type FilterBinding struct {
 
 func (x *FilterBinding) Reset() {
 	*x = FilterBinding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4968,7 +5171,7 @@ func (x *FilterBinding) String() string {
 func (*FilterBinding) ProtoMessage() {}
 
 func (x *FilterBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[56]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4981,7 +5184,7 @@ func (x *FilterBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterBinding.ProtoReflect.Descriptor instead.
 func (*FilterBinding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{56}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *FilterBinding) GetName() string {
@@ -5017,7 +5220,7 @@ type Platform struct {
 
 func (x *Platform) Reset() {
 	*x = Platform{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5029,7 +5232,7 @@ func (x *Platform) String() string {
 func (*Platform) ProtoMessage() {}
 
 func (x *Platform) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[57]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5042,7 +5245,7 @@ func (x *Platform) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Platform.ProtoReflect.Descriptor instead.
 func (*Platform) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{57}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Platform) GetNumber() uint32 {
@@ -5121,7 +5324,7 @@ type Alternative struct {
 
 func (x *Alternative) Reset() {
 	*x = Alternative{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5133,7 +5336,7 @@ func (x *Alternative) String() string {
 func (*Alternative) ProtoMessage() {}
 
 func (x *Alternative) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[58]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5146,7 +5349,7 @@ func (x *Alternative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Alternative.ProtoReflect.Descriptor instead.
 func (*Alternative) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{58}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Alternative) GetPrefix() string {
@@ -5181,7 +5384,7 @@ type Chain struct {
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5193,7 +5396,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[59]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5206,7 +5409,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{59}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Chain) GetBindings() []*Binding {
@@ -5240,7 +5443,7 @@ type Binding struct {
 
 func (x *Binding) Reset() {
 	*x = Binding{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5252,7 +5455,7 @@ func (x *Binding) String() string {
 func (*Binding) ProtoMessage() {}
 
 func (x *Binding) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[60]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5265,7 +5468,7 @@ func (x *Binding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Binding.ProtoReflect.Descriptor instead.
 func (*Binding) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{60}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Binding) GetFilter() string {
@@ -5331,7 +5534,7 @@ type BindingCanary struct {
 
 func (x *BindingCanary) Reset() {
 	*x = BindingCanary{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5343,7 +5546,7 @@ func (x *BindingCanary) String() string {
 func (*BindingCanary) ProtoMessage() {}
 
 func (x *BindingCanary) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[61]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5356,7 +5559,7 @@ func (x *BindingCanary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindingCanary.ProtoReflect.Descriptor instead.
 func (*BindingCanary) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{61}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *BindingCanary) GetVersion() uint32 {
@@ -5399,7 +5602,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5411,7 +5614,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[62]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5424,7 +5627,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{62}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Worker) GetName() string {
@@ -5460,7 +5663,7 @@ type ManagedCertificate struct {
 
 func (x *ManagedCertificate) Reset() {
 	*x = ManagedCertificate{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[63]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5472,7 +5675,7 @@ func (x *ManagedCertificate) String() string {
 func (*ManagedCertificate) ProtoMessage() {}
 
 func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[63]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5485,7 +5688,7 @@ func (x *ManagedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ManagedCertificate.ProtoReflect.Descriptor instead.
 func (*ManagedCertificate) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{63}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ManagedCertificate) GetChain() []byte {
@@ -5522,7 +5725,7 @@ type AcmeChallenge struct {
 
 func (x *AcmeChallenge) Reset() {
 	*x = AcmeChallenge{}
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[64]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5534,7 +5737,7 @@ func (x *AcmeChallenge) String() string {
 func (*AcmeChallenge) ProtoMessage() {}
 
 func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
-	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[64]
+	mi := &file_protocol_feed_feedpb_feed_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5547,7 +5750,7 @@ func (x *AcmeChallenge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcmeChallenge.ProtoReflect.Descriptor instead.
 func (*AcmeChallenge) Descriptor() ([]byte, []int) {
-	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{64}
+	return file_protocol_feed_feedpb_feed_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *AcmeChallenge) GetToken() string {
@@ -5756,7 +5959,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x16\n" +
-	"\x06canary\x18\x05 \x01(\bR\x06canary\"\xce\x02\n" +
+	"\x06canary\x18\x05 \x01(\bR\x06canary\"\x93\x03\n" +
 	"\x06Report\x124\n" +
 	"\afilters\x18\x01 \x03(\v2\x1a.suodi.feed.v1.FilterTallyR\afilters\x12\x16\n" +
 	"\x06visits\x18\n" +
@@ -5771,7 +5974,14 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"staleSince\x12$\n" +
 	"\rredirect_time\x18\xb9\x06 \x01(\x03R\fredirectTime\x126\n" +
 	"\aworkers\x18\xf8\n" +
-	" \x03(\v2\x1b.suodi.feed.v1.WorkerReportR\aworkers\"\xc1\x01\n" +
+	" \x03(\v2\x1b.suodi.feed.v1.WorkerReportR\aworkers\x12C\n" +
+	"\x0eorigin_servers\x18\xdc\v \x03(\v2\x1b.suodi.feed.v1.OriginServerR\roriginServers\"\x8b\x01\n" +
+	"\fOriginServer\x12\x16\n" +
+	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x12\n" +
+	"\x04path\x18\x02 \x01(\tR\x04path\x12\x10\n" +
+	"\x03url\x18\x03 \x01(\tR\x03url\x12#\n" +
+	"\rfailing_since\x18\x04 \x01(\x03R\ffailingSince\x12\x18\n" +
+	"\afailure\x18\x05 \x01(\tR\afailure\"\xc1\x01\n" +
 	"\fWorkerReport\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x16\n" +
@@ -5953,7 +6163,7 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x05sales\x18\xae\x03 \x01(\rR\x05sales\"Q\n" +
 	"\x04Nack\x123\n" +
 	"\brevision\x18\x01 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\x12\x14\n" +
-	"\x05error\x18\x02 \x01(\tR\x05error\"\x90\x05\n" +
+	"\x05error\x18\x02 \x01(\tR\x05error\"\xd2\x05\n" +
 	"\x06Domain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\adefault\x18\x02 \x01(\bR\adefault\x12\"\n" +
@@ -5980,13 +6190,30 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x06origin\x18\x94\n" +
 	" \x01(\v2\x15.suodi.feed.v1.OriginR\x06origin\x120\n" +
 	"\aheaders\x18\x95\n" +
-	" \x03(\v2\x15.suodi.feed.v1.HeaderR\aheaders\"\x9a\x01\n" +
+	" \x03(\v2\x15.suodi.feed.v1.HeaderR\aheaders\x12\x1e\n" +
+	"\n" +
+	"https_only\x18\x96\n" +
+	" \x01(\bR\thttpsOnly\x12 \n" +
+	"\vredirect_to\x18\x97\n" +
+	" \x01(\tR\n" +
+	"redirectTo\"\xb0\x02\n" +
 	"\x06Origin\x12\x10\n" +
 	"\x03url\x18\x01 \x01(\tR\x03url\x12\x19\n" +
 	"\btls_name\x18\x02 \x01(\tR\atlsName\x12\x0e\n" +
 	"\x02ca\x18\x03 \x01(\tR\x02ca\x12'\n" +
 	"\x0ftimeout_seconds\x18\x04 \x01(\rR\x0etimeoutSeconds\x12*\n" +
-	"\x11short_link_habits\x18\x05 \x01(\bR\x0fshortLinkHabits\"2\n" +
+	"\x11short_link_habits\x18\x05 \x01(\bR\x0fshortLinkHabits\x12)\n" +
+	"\x05pools\x18\x06 \x03(\v2\x13.suodi.feed.v1.PoolR\x05pools\x12!\n" +
+	"\fidle_seconds\x18\a \x01(\rR\vidleSeconds\x12'\n" +
+	"\x0fdropped_headers\x18\b \x03(\tR\x0edroppedHeaders\x12\x1d\n" +
+	"\n" +
+	"error_page\x18\t \x01(\tR\terrorPage\"c\n" +
+	"\x04Pool\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
+	"\x04urls\x18\x02 \x03(\tR\x04urls\x12\x12\n" +
+	"\x04host\x18\x03 \x01(\tR\x04host\x12\x1f\n" +
+	"\vhealth_path\x18\x04 \x01(\tR\n" +
+	"healthPath\"2\n" +
 	"\x06Header\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"N\n" +
@@ -6066,7 +6293,7 @@ func file_protocol_feed_feedpb_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_protocol_feed_feedpb_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_protocol_feed_feedpb_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(Standing)(0),              // 0: suodi.feed.v1.Standing
 	(Goodbye_Reason)(0),        // 1: suodi.feed.v1.Goodbye.Reason
@@ -6096,74 +6323,76 @@ var file_protocol_feed_feedpb_feed_proto_goTypes = []any{
 	(*Ack)(nil),                // 25: suodi.feed.v1.Ack
 	(*FilterStatus)(nil),       // 26: suodi.feed.v1.FilterStatus
 	(*Report)(nil),             // 27: suodi.feed.v1.Report
-	(*WorkerReport)(nil),       // 28: suodi.feed.v1.WorkerReport
-	(*FilterTally)(nil),        // 29: suodi.feed.v1.FilterTally
-	(*Ask)(nil),                // 30: suodi.feed.v1.Ask
-	(*WaitingClicks)(nil),      // 31: suodi.feed.v1.WaitingClicks
-	(*ExplainVisit)(nil),       // 32: suodi.feed.v1.ExplainVisit
-	(*TryAddresses)(nil),       // 33: suodi.feed.v1.TryAddresses
-	(*TriedAddress)(nil),       // 34: suodi.feed.v1.TriedAddress
-	(*SampleVisits)(nil),       // 35: suodi.feed.v1.SampleVisits
-	(*Answer)(nil),             // 36: suodi.feed.v1.Answer
-	(*ClickWindow)(nil),        // 37: suodi.feed.v1.ClickWindow
-	(*LeaseRequest)(nil),       // 38: suodi.feed.v1.LeaseRequest
-	(*LeaseClaim)(nil),         // 39: suodi.feed.v1.LeaseClaim
-	(*LeaseGrant)(nil),         // 40: suodi.feed.v1.LeaseGrant
-	(*Lease)(nil),              // 41: suodi.feed.v1.Lease
-	(*LeaseReport)(nil),        // 42: suodi.feed.v1.LeaseReport
-	(*LeaseRest)(nil),          // 43: suodi.feed.v1.LeaseRest
-	(*ClickBatch)(nil),         // 44: suodi.feed.v1.ClickBatch
-	(*PassedPaths)(nil),        // 45: suodi.feed.v1.PassedPaths
-	(*SitePaths)(nil),          // 46: suodi.feed.v1.SitePaths
-	(*MissingPath)(nil),        // 47: suodi.feed.v1.MissingPath
-	(*Referrer)(nil),           // 48: suodi.feed.v1.Referrer
-	(*Sale)(nil),               // 49: suodi.feed.v1.Sale
-	(*ClickPosition)(nil),      // 50: suodi.feed.v1.ClickPosition
-	(*ClickReceipt)(nil),       // 51: suodi.feed.v1.ClickReceipt
-	(*Nack)(nil),               // 52: suodi.feed.v1.Nack
-	(*Domain)(nil),             // 53: suodi.feed.v1.Domain
-	(*Origin)(nil),             // 54: suodi.feed.v1.Origin
-	(*Header)(nil),             // 55: suodi.feed.v1.Header
-	(*DomainFile)(nil),         // 56: suodi.feed.v1.DomainFile
-	(*Blocklist)(nil),          // 57: suodi.feed.v1.Blocklist
-	(*FilterBinding)(nil),      // 58: suodi.feed.v1.FilterBinding
-	(*Platform)(nil),           // 59: suodi.feed.v1.Platform
-	(*Alternative)(nil),        // 60: suodi.feed.v1.Alternative
-	(*Chain)(nil),              // 61: suodi.feed.v1.Chain
-	(*Binding)(nil),            // 62: suodi.feed.v1.Binding
-	(*BindingCanary)(nil),      // 63: suodi.feed.v1.BindingCanary
-	(*Worker)(nil),             // 64: suodi.feed.v1.Worker
-	(*ManagedCertificate)(nil), // 65: suodi.feed.v1.ManagedCertificate
-	(*AcmeChallenge)(nil),      // 66: suodi.feed.v1.AcmeChallenge
+	(*OriginServer)(nil),       // 28: suodi.feed.v1.OriginServer
+	(*WorkerReport)(nil),       // 29: suodi.feed.v1.WorkerReport
+	(*FilterTally)(nil),        // 30: suodi.feed.v1.FilterTally
+	(*Ask)(nil),                // 31: suodi.feed.v1.Ask
+	(*WaitingClicks)(nil),      // 32: suodi.feed.v1.WaitingClicks
+	(*ExplainVisit)(nil),       // 33: suodi.feed.v1.ExplainVisit
+	(*TryAddresses)(nil),       // 34: suodi.feed.v1.TryAddresses
+	(*TriedAddress)(nil),       // 35: suodi.feed.v1.TriedAddress
+	(*SampleVisits)(nil),       // 36: suodi.feed.v1.SampleVisits
+	(*Answer)(nil),             // 37: suodi.feed.v1.Answer
+	(*ClickWindow)(nil),        // 38: suodi.feed.v1.ClickWindow
+	(*LeaseRequest)(nil),       // 39: suodi.feed.v1.LeaseRequest
+	(*LeaseClaim)(nil),         // 40: suodi.feed.v1.LeaseClaim
+	(*LeaseGrant)(nil),         // 41: suodi.feed.v1.LeaseGrant
+	(*Lease)(nil),              // 42: suodi.feed.v1.Lease
+	(*LeaseReport)(nil),        // 43: suodi.feed.v1.LeaseReport
+	(*LeaseRest)(nil),          // 44: suodi.feed.v1.LeaseRest
+	(*ClickBatch)(nil),         // 45: suodi.feed.v1.ClickBatch
+	(*PassedPaths)(nil),        // 46: suodi.feed.v1.PassedPaths
+	(*SitePaths)(nil),          // 47: suodi.feed.v1.SitePaths
+	(*MissingPath)(nil),        // 48: suodi.feed.v1.MissingPath
+	(*Referrer)(nil),           // 49: suodi.feed.v1.Referrer
+	(*Sale)(nil),               // 50: suodi.feed.v1.Sale
+	(*ClickPosition)(nil),      // 51: suodi.feed.v1.ClickPosition
+	(*ClickReceipt)(nil),       // 52: suodi.feed.v1.ClickReceipt
+	(*Nack)(nil),               // 53: suodi.feed.v1.Nack
+	(*Domain)(nil),             // 54: suodi.feed.v1.Domain
+	(*Origin)(nil),             // 55: suodi.feed.v1.Origin
+	(*Pool)(nil),               // 56: suodi.feed.v1.Pool
+	(*Header)(nil),             // 57: suodi.feed.v1.Header
+	(*DomainFile)(nil),         // 58: suodi.feed.v1.DomainFile
+	(*Blocklist)(nil),          // 59: suodi.feed.v1.Blocklist
+	(*FilterBinding)(nil),      // 60: suodi.feed.v1.FilterBinding
+	(*Platform)(nil),           // 61: suodi.feed.v1.Platform
+	(*Alternative)(nil),        // 62: suodi.feed.v1.Alternative
+	(*Chain)(nil),              // 63: suodi.feed.v1.Chain
+	(*Binding)(nil),            // 64: suodi.feed.v1.Binding
+	(*BindingCanary)(nil),      // 65: suodi.feed.v1.BindingCanary
+	(*Worker)(nil),             // 66: suodi.feed.v1.Worker
+	(*ManagedCertificate)(nil), // 67: suodi.feed.v1.ManagedCertificate
+	(*AcmeChallenge)(nil),      // 68: suodi.feed.v1.AcmeChallenge
 }
 var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	0,  // 0: suodi.feed.v1.LookResponse.standing:type_name -> suodi.feed.v1.Standing
 	16, // 1: suodi.feed.v1.LookResponse.head:type_name -> suodi.feed.v1.Revision
 	17, // 2: suodi.feed.v1.EdgeMessage.hello:type_name -> suodi.feed.v1.Hello
 	25, // 3: suodi.feed.v1.EdgeMessage.ack:type_name -> suodi.feed.v1.Ack
-	52, // 4: suodi.feed.v1.EdgeMessage.nack:type_name -> suodi.feed.v1.Nack
+	53, // 4: suodi.feed.v1.EdgeMessage.nack:type_name -> suodi.feed.v1.Nack
 	27, // 5: suodi.feed.v1.EdgeMessage.report:type_name -> suodi.feed.v1.Report
-	36, // 6: suodi.feed.v1.EdgeMessage.answer:type_name -> suodi.feed.v1.Answer
+	37, // 6: suodi.feed.v1.EdgeMessage.answer:type_name -> suodi.feed.v1.Answer
 	11, // 7: suodi.feed.v1.EdgeMessage.fetch:type_name -> suodi.feed.v1.Fetch
 	12, // 8: suodi.feed.v1.EdgeMessage.compare:type_name -> suodi.feed.v1.Compare
 	14, // 9: suodi.feed.v1.EdgeMessage.downstream:type_name -> suodi.feed.v1.Downstream
-	38, // 10: suodi.feed.v1.EdgeMessage.lease_request:type_name -> suodi.feed.v1.LeaseRequest
-	42, // 11: suodi.feed.v1.EdgeMessage.lease_report:type_name -> suodi.feed.v1.LeaseReport
-	44, // 12: suodi.feed.v1.EdgeMessage.clicks:type_name -> suodi.feed.v1.ClickBatch
+	39, // 10: suodi.feed.v1.EdgeMessage.lease_request:type_name -> suodi.feed.v1.LeaseRequest
+	43, // 11: suodi.feed.v1.EdgeMessage.lease_report:type_name -> suodi.feed.v1.LeaseReport
+	45, // 12: suodi.feed.v1.EdgeMessage.clicks:type_name -> suodi.feed.v1.ClickBatch
 	19, // 13: suodi.feed.v1.ControlMessage.welcome:type_name -> suodi.feed.v1.Welcome
 	21, // 14: suodi.feed.v1.ControlMessage.bucket:type_name -> suodi.feed.v1.Bucket
 	22, // 15: suodi.feed.v1.ControlMessage.snapshot_end:type_name -> suodi.feed.v1.SnapshotEnd
 	23, // 16: suodi.feed.v1.ControlMessage.delta:type_name -> suodi.feed.v1.Delta
 	24, // 17: suodi.feed.v1.ControlMessage.heartbeat:type_name -> suodi.feed.v1.Heartbeat
-	30, // 18: suodi.feed.v1.ControlMessage.ask:type_name -> suodi.feed.v1.Ask
+	31, // 18: suodi.feed.v1.ControlMessage.ask:type_name -> suodi.feed.v1.Ask
 	7,  // 19: suodi.feed.v1.ControlMessage.frame:type_name -> suodi.feed.v1.Sealed
 	7,  // 20: suodi.feed.v1.ControlMessage.chunk:type_name -> suodi.feed.v1.Sealed
 	7,  // 21: suodi.feed.v1.ControlMessage.beat:type_name -> suodi.feed.v1.Sealed
 	8,  // 22: suodi.feed.v1.ControlMessage.certificate:type_name -> suodi.feed.v1.Certificate
 	10, // 23: suodi.feed.v1.ControlMessage.goodbye:type_name -> suodi.feed.v1.Goodbye
 	13, // 24: suodi.feed.v1.ControlMessage.digest:type_name -> suodi.feed.v1.Digest
-	40, // 25: suodi.feed.v1.ControlMessage.lease_grant:type_name -> suodi.feed.v1.LeaseGrant
-	51, // 26: suodi.feed.v1.ControlMessage.click_receipt:type_name -> suodi.feed.v1.ClickReceipt
+	41, // 25: suodi.feed.v1.ControlMessage.lease_grant:type_name -> suodi.feed.v1.LeaseGrant
+	52, // 26: suodi.feed.v1.ControlMessage.click_receipt:type_name -> suodi.feed.v1.ClickReceipt
 	6,  // 27: suodi.feed.v1.ControlMessage.sealing_key:type_name -> suodi.feed.v1.SealingKey
 	3,  // 28: suodi.feed.v1.ControlMessage.look:type_name -> suodi.feed.v1.LookResponse
 	16, // 29: suodi.feed.v1.Frame.previous:type_name -> suodi.feed.v1.Revision
@@ -6191,37 +6420,39 @@ var file_protocol_feed_feedpb_feed_proto_depIdxs = []int32{
 	16, // 51: suodi.feed.v1.Ack.revision:type_name -> suodi.feed.v1.Revision
 	26, // 52: suodi.feed.v1.Ack.filters:type_name -> suodi.feed.v1.FilterStatus
 	16, // 53: suodi.feed.v1.Ack.preparing:type_name -> suodi.feed.v1.Revision
-	29, // 54: suodi.feed.v1.Report.filters:type_name -> suodi.feed.v1.FilterTally
-	28, // 55: suodi.feed.v1.Report.workers:type_name -> suodi.feed.v1.WorkerReport
-	16, // 56: suodi.feed.v1.WorkerReport.revision:type_name -> suodi.feed.v1.Revision
-	32, // 57: suodi.feed.v1.Ask.explain:type_name -> suodi.feed.v1.ExplainVisit
-	35, // 58: suodi.feed.v1.Ask.sample:type_name -> suodi.feed.v1.SampleVisits
-	31, // 59: suodi.feed.v1.Ask.clicks:type_name -> suodi.feed.v1.WaitingClicks
-	33, // 60: suodi.feed.v1.Ask.addresses:type_name -> suodi.feed.v1.TryAddresses
-	37, // 61: suodi.feed.v1.Answer.clicks:type_name -> suodi.feed.v1.ClickWindow
-	34, // 62: suodi.feed.v1.Answer.tried:type_name -> suodi.feed.v1.TriedAddress
-	39, // 63: suodi.feed.v1.LeaseRequest.claims:type_name -> suodi.feed.v1.LeaseClaim
-	41, // 64: suodi.feed.v1.LeaseGrant.leases:type_name -> suodi.feed.v1.Lease
-	43, // 65: suodi.feed.v1.LeaseReport.rests:type_name -> suodi.feed.v1.LeaseRest
-	50, // 66: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
-	46, // 67: suodi.feed.v1.PassedPaths.sites:type_name -> suodi.feed.v1.SitePaths
-	47, // 68: suodi.feed.v1.SitePaths.missing:type_name -> suodi.feed.v1.MissingPath
-	48, // 69: suodi.feed.v1.MissingPath.referrers:type_name -> suodi.feed.v1.Referrer
-	50, // 70: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
-	16, // 71: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
-	58, // 72: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
-	56, // 73: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
-	54, // 74: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
-	55, // 75: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
-	60, // 76: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
-	62, // 77: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
-	62, // 78: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
-	63, // 79: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
-	80, // [80:80] is the sub-list for method output_type
-	80, // [80:80] is the sub-list for method input_type
-	80, // [80:80] is the sub-list for extension type_name
-	80, // [80:80] is the sub-list for extension extendee
-	0,  // [0:80] is the sub-list for field type_name
+	30, // 54: suodi.feed.v1.Report.filters:type_name -> suodi.feed.v1.FilterTally
+	29, // 55: suodi.feed.v1.Report.workers:type_name -> suodi.feed.v1.WorkerReport
+	28, // 56: suodi.feed.v1.Report.origin_servers:type_name -> suodi.feed.v1.OriginServer
+	16, // 57: suodi.feed.v1.WorkerReport.revision:type_name -> suodi.feed.v1.Revision
+	33, // 58: suodi.feed.v1.Ask.explain:type_name -> suodi.feed.v1.ExplainVisit
+	36, // 59: suodi.feed.v1.Ask.sample:type_name -> suodi.feed.v1.SampleVisits
+	32, // 60: suodi.feed.v1.Ask.clicks:type_name -> suodi.feed.v1.WaitingClicks
+	34, // 61: suodi.feed.v1.Ask.addresses:type_name -> suodi.feed.v1.TryAddresses
+	38, // 62: suodi.feed.v1.Answer.clicks:type_name -> suodi.feed.v1.ClickWindow
+	35, // 63: suodi.feed.v1.Answer.tried:type_name -> suodi.feed.v1.TriedAddress
+	40, // 64: suodi.feed.v1.LeaseRequest.claims:type_name -> suodi.feed.v1.LeaseClaim
+	42, // 65: suodi.feed.v1.LeaseGrant.leases:type_name -> suodi.feed.v1.Lease
+	44, // 66: suodi.feed.v1.LeaseReport.rests:type_name -> suodi.feed.v1.LeaseRest
+	51, // 67: suodi.feed.v1.ClickBatch.at:type_name -> suodi.feed.v1.ClickPosition
+	47, // 68: suodi.feed.v1.PassedPaths.sites:type_name -> suodi.feed.v1.SitePaths
+	48, // 69: suodi.feed.v1.SitePaths.missing:type_name -> suodi.feed.v1.MissingPath
+	49, // 70: suodi.feed.v1.MissingPath.referrers:type_name -> suodi.feed.v1.Referrer
+	51, // 71: suodi.feed.v1.ClickReceipt.position:type_name -> suodi.feed.v1.ClickPosition
+	16, // 72: suodi.feed.v1.Nack.revision:type_name -> suodi.feed.v1.Revision
+	60, // 73: suodi.feed.v1.Domain.filters:type_name -> suodi.feed.v1.FilterBinding
+	58, // 74: suodi.feed.v1.Domain.files:type_name -> suodi.feed.v1.DomainFile
+	55, // 75: suodi.feed.v1.Domain.origin:type_name -> suodi.feed.v1.Origin
+	57, // 76: suodi.feed.v1.Domain.headers:type_name -> suodi.feed.v1.Header
+	56, // 77: suodi.feed.v1.Origin.pools:type_name -> suodi.feed.v1.Pool
+	62, // 78: suodi.feed.v1.Platform.match:type_name -> suodi.feed.v1.Alternative
+	64, // 79: suodi.feed.v1.Chain.bindings:type_name -> suodi.feed.v1.Binding
+	64, // 80: suodi.feed.v1.Chain.named:type_name -> suodi.feed.v1.Binding
+	65, // 81: suodi.feed.v1.Binding.canary:type_name -> suodi.feed.v1.BindingCanary
+	82, // [82:82] is the sub-list for method output_type
+	82, // [82:82] is the sub-list for method input_type
+	82, // [82:82] is the sub-list for extension type_name
+	82, // [82:82] is the sub-list for extension extendee
+	0,  // [0:82] is the sub-list for field type_name
 }
 
 func init() { file_protocol_feed_feedpb_feed_proto_init() }
@@ -6261,7 +6492,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 		(*ControlMessage_Look)(nil),
 	}
 	file_protocol_feed_feedpb_feed_proto_msgTypes[18].OneofWrappers = []any{}
-	file_protocol_feed_feedpb_feed_proto_msgTypes[28].OneofWrappers = []any{
+	file_protocol_feed_feedpb_feed_proto_msgTypes[29].OneofWrappers = []any{
 		(*Ask_Explain)(nil),
 		(*Ask_Sample)(nil),
 		(*Ask_Clicks)(nil),
@@ -6273,7 +6504,7 @@ func file_protocol_feed_feedpb_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_protocol_feed_feedpb_feed_proto_rawDesc), len(file_protocol_feed_feedpb_feed_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   65,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
