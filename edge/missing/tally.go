@@ -88,7 +88,7 @@ func (t *Tally) Note(r *Request, now time.Time) {
 }
 
 func (t *Tally) noteMissing(r *Request) {
-	at := place{r.Domain, sitepath.Of(r.Target)}
+	at := place{r.Domain, sitepath.AddressOf(r.Target)}
 	if at.path == "" {
 		return
 	}

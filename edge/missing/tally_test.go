@@ -78,6 +78,21 @@ func TestMissingPathsAddUp(t *testing.T) {
 	}
 }
 
+func TestMissingAddressesKeepTheirIDs(t *testing.T) {
+	t.Parallel()
+	tally := missing.NewTally()
+	for _, query := range []string{"id=5", "utm_source=mail&id=5&token=abc", "id=6", "email=ada@mail.example"} {
+		tally.Note(get("/index.php?"+query, 404), noon)
+	}
+	people := map[string]uint64{}
+	for _, path := range sent(t, tally).missing {
+		people[path.GetPath()] = path.GetPeople()
+	}
+	if got := fmt.Sprint(people); got != "map[/index.php:1 /index.php?id=5:2 /index.php?id=6:1]" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestWhichPagesAreSent(t *testing.T) {
 	t.Parallel()
 	tally := missing.NewTally()

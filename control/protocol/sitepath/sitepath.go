@@ -60,21 +60,6 @@ func PageOf(target string) string {
 	return Of(target)
 }
 
-// trackingParameters say where a visitor came from, as do those that begin with utm_. They do not choose a page.
-var trackingParameters = []string{"gclid", "gbraid", "wbraid", "fbclid", "msclkid", "srsltid", "sclid", "spm", ""}
-
-// HasOwnQuery reports whether a target has parameters that may choose what is shown.
-func HasOwnQuery(target string) bool {
-	_, query, _ := strings.Cut(target, "?")
-	for pair := range strings.SplitSeq(query, "&") {
-		name, _, _ := strings.Cut(pair, "=")
-		if !strings.HasPrefix(name, "utm_") && !slices.Contains(trackingParameters, name) {
-			return true
-		}
-	}
-	return false
-}
-
 // LooksSecret reports whether a path has a long run of letters and digits, as the links in mails about passwords and
 // orders have.
 func LooksSecret(path string) bool {

@@ -27,7 +27,7 @@ func (c Config) addPaths(ctx context.Context, encoded []byte) error {
 		site.Mended = nil
 		site.Found = slices.DeleteFunc(site.GetFound(), func(path string) bool { return !sitepath.IsValid(path) })
 		site.Missing = slices.DeleteFunc(site.GetMissing(), func(visits *feedpb.MissingPath) bool {
-			return !sitepath.IsValid(visits.GetPath()) || len(visits.GetReferrers()) > sitepath.MaxReferrers
+			return !sitepath.IsAddress(visits.GetPath()) || len(visits.GetReferrers()) > sitepath.MaxReferrers
 		})
 		count += max(1, len(site.GetFound())+len(site.GetMissing()))
 	}
