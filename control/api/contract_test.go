@@ -195,6 +195,7 @@ var asked = []struct {
 	{id: "put-domain", method: "PUT", path: "/v1/domains/site.example", body: `{"origin":"https://origin.example"}`},
 	{id: "put-sitemap", method: "PUT", path: "/v1/sites/site.example/sitemap", body: "/new\n"},
 	{id: "list-missing-paths", method: "GET", path: "/v1/sites/site.example/missing"},
+	{id: "export-missing-paths", method: "GET", path: "/v1/sites/site.example/missing/table"},
 	{
 		id: "redirect-missing-paths", method: "POST", path: "/v1/sites/site.example/redirects",
 		body: `{"redirects":[{"from":"/old","to":"/new"}]}`,

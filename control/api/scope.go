@@ -95,6 +95,7 @@ var scopeOf = map[string]need{
 
 	// The paths of a site belong to no space: who sees only some links of its domain does not see them.
 	"list-missing-paths":     needs(auth.ClicksRead).forDomains(),
+	"export-missing-paths":   needs(auth.ClicksRead).forDomains(),
 	"delete-missing-paths":   needs(auth.LinksWrite).forDomains(),
 	"redirect-missing-paths": needs(auth.LinksWrite).forDomains(),
 	"undo-path-redirects":    needs(auth.LinksWrite).forDomains(),

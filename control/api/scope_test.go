@@ -209,6 +209,7 @@ var rights = map[string]right{
 	"announce-link-changes": {"links:write", "no"},
 
 	"list-missing-paths":     {"clicks:read", "token"},
+	"export-missing-paths":   {"clicks:read", "token"},
 	"delete-missing-paths":   {"links:write", "token"},
 	"redirect-missing-paths": {"links:write", "token"},
 	"undo-path-redirects":    {"links:write", "token"},

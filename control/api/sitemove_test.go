@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"suodi/control/protocol/feed/feedpb"
@@ -16,7 +17,7 @@ func openMovingShop(t *testing.T) *node {
 	n.do("PUT", "/v1/domains/shop.example", `{"origin":"https://origin.example"}`).want(200)
 	n.putSitemap("/shop/green-tea\n/shop/black-tea\n/shop/white-tea\n/about\n/p?id=1\n").want(200).
 		is(4, "pages").is(1, "skipped")
-	note := &statepb.NoteSitePaths{Sites: []*feedpb.SitePaths{{Domain: "shop.example", Missing: []*feedpb.MissingPath{
+	n.noteSite(&feedpb.SitePaths{Domain: "shop.example", Missing: []*feedpb.MissingPath{
 		{
 			Path:      "/old/green-tea.html",
 			People:    5,
@@ -27,8 +28,7 @@ func openMovingShop(t *testing.T) *node {
 		{Path: "/old/white-tea.php", People: 3, Queried: true},
 		{Path: "/about/*", People: 2},
 		{Path: "/.env", Bots: 9},
-	}}}}
-	n.state.Do(&statepb.Operation{Operation: &statepb.Operation_NoteSitePaths{NoteSitePaths: note}})
+	}})
 	return n
 }
 
@@ -69,6 +69,58 @@ func TestMissingPathsAreRedirectedAndUndone(t *testing.T) {
 	n.do("POST", movingShop+"/redirects", `{"sure":true}`).want(200).is(1, "made")
 }
 
+// noteMissing says that a check has found some of the shop's addresses missing.
+func (n *node) noteMissing(addresses ...string) {
+	site := &feedpb.SitePaths{Domain: "shop.example"}
+	for _, address := range addresses {
+		site.Missing = append(site.Missing, &feedpb.MissingPath{Path: address, Queried: strings.Contains(address, "?")})
+	}
+	n.noteSite(site)
+}
+
+func (n *node) noteSite(site *feedpb.SitePaths) {
+	note := &statepb.NoteSitePaths{Sites: []*feedpb.SitePaths{site}}
+	n.state.Do(&statepb.Operation{Operation: &statepb.Operation_NoteSitePaths{NoteSitePaths: note}})
+}
+
+func TestSuggestionsByReason(t *testing.T) {
+	t.Parallel()
+	n := open(t)
+	n.do("PUT", "/v1/domains/shop.example", `{"origin":"https://origin.example"}`).want(200)
+	n.putSitemap("/\n/shop/green-tea\n/shop/black-tea\n/shop/white-tea\n/recipes/tea-egg\n/trips/\n").want(200)
+	n.do("POST", "/v1/links", `{"domain":"shop.example","slug":"tours/","url":"/trips/"}`).want(201)
+	moved := []string{"/products/tea/green-tea/", "/products/tea/17-black-tea/"}
+	n.noteMissing(moved...)
+	n.noteMissing("/products/tools/tea-egg/", "/products/1-white-tea", "/products/2-white-tea", "/tours",
+		"/index.php?id=5", "/index.php?page=green-tea")
+
+	all := n.do("GET", movingShop+"/missing?totals=true&reason=same_link", "").want(200).is(3, "sure").
+		is("/tours/", "paths", 0, "suggestion", "to").is(false, "more").is(0, "totals", "unsearched")
+	var totals []string
+	for _, total := range all.get("totals", "reasons").([]any) {
+		totals = append(totals, fmt.Sprint(total.(map[string]any)["reason"], ":", total.(map[string]any)["paths"]))
+	}
+	const want = "[same_name:1 without_id:1 same_link:1 several:2 other_section:1 query:1 none:1]"
+	if got := fmt.Sprint(totals); got != want {
+		t.Errorf("the totals are %s", got)
+	}
+	n.do("GET", movingShop+"/missing?reason=several&reason=none&limit=2", "").want(200).is(true, "more").
+		is("/index.php?id=5", "paths", 0, "path").is("/products/1-white-tea", "paths", 1, "path")
+	n.do("GET", movingShop+"/missing?reason=good", "").problem(422)
+
+	// After the next check only links say where the products have gone.
+	n.do("POST", movingShop+"/redirects", `{"sure":true}`).want(200).is(3, "made")
+	n.do("POST", movingShop+"/redirects", `{"reasons":["several","query"]}`).want(200).is(3, "made").is(0, "left")
+	n.noteSite(&feedpb.SitePaths{
+		Domain: "shop.example", Mended: append(moved, "/products/1-white-tea", "/products/2-white-tea"),
+	})
+	n.do("GET", movingShop+"/missing?reason=other_section", "").want(200).is(0, "sure").
+		is("/recipes/tea-egg", "paths", 0, "suggestion", "to")
+	n.do("POST", movingShop+"/redirects", `{"redirects":[{"from":"/index.php?id=5","to":"/trips/"}]}`).want(200)
+	n.do("GET", "/v1/links/shop.example/index.php%3Fid=5", "").want(200).is(true, "if_missing")
+	n.do("GET", movingShop+"/missing?reason=none&reason=query", "").want(200).is("[]", "paths")
+}
+
 func TestMoveRefusals(t *testing.T) {
 	t.Parallel()
 	n := openMovingShop(t)
@@ -84,6 +136,7 @@ func TestMoveRefusals(t *testing.T) {
 	const scopes = `"scopes":["clicks:read","links:write"]`
 	other := n.as(n.tokenWith(`{"name":"other",` + scopes + `,"domains":["go.example.com"]}`))
 	other.do("GET", movingShop+"/missing", "").problem(403)
+	other.do("GET", movingShop+"/missing/table", "").problem(403)
 	other.do("POST", movingShop+"/redirects", `{"sure":true}`).problem(403)
 	own := n.as(n.tokenWith(`{"name":"own",` + scopes + `,"domains":["shop.example"]}`))
 	own.putSitemap("/about").want(200)

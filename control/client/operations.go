@@ -1240,6 +1240,25 @@ func (c *Client) ExportLinks(ctx context.Context, r ExportLinksRequest) (body io
 	return c.Open(ctx, Call{Method: http.MethodGet, Path: "/v1/exports", Query: query(r), Endless: true, Accept: "*/*"})
 }
 
+// ExportMissingPathsRequest holds the parameters of ExportMissingPaths.
+type ExportMissingPathsRequest struct {
+	// A domain that has an origin.
+	Domain link.Domain
+	// Only paths whose suggestion is sure.
+	Sure bool `query:"sure"`
+	// Only paths whose suggestion has one of these reasons; none: those without a
+	// suggestion.
+	Reason []string `query:"reason"`
+}
+
+// ExportMissingPaths is GET /v1/sites/{domain}/missing/table: save the suggestions for
+// a site's missing paths as a table. Importing the table makes the same links as
+// accepting the suggestions. Paths without a suggestion are in it only if the reason
+// none is named; their url is empty.
+func (c *Client) ExportMissingPaths(ctx context.Context, r ExportMissingPathsRequest) (body io.ReadCloser, size int64, response *Response, err error) {
+	return c.Open(ctx, Call{Method: http.MethodGet, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/missing/table", Query: query(r), Endless: true, Accept: "*/*"})
+}
+
 // FinalizeCluster is POST /v1/cluster/finalize: finalize an upgrade. Activates the
 // newest cluster version that all control nodes support, and the features that depend
 // on it. After that, older releases can no longer use the data. This happens
@@ -2729,6 +2748,11 @@ type ListMissingPathsRequest struct {
 	Domain link.Domain
 	// Only paths whose suggestion is sure.
 	Sure bool `query:"sure"`
+	// Only paths whose suggestion has one of these reasons; none: those without a
+	// suggestion.
+	Reason []string `query:"reason"`
+	// Count all missing paths by reason, which may take seconds.
+	Totals bool `query:"totals"`
 	// Number of paths to skip.
 	Offset int `query:"offset"`
 	// Maximum number of paths.
@@ -3818,7 +3842,8 @@ type RedirectMissingPathsRequest struct {
 // RedirectMissingPaths is POST /v1/sites/{domain}/redirects: redirect missing paths;
 // each fails independently. Creates links with the status 301 and the tag moved, which
 // pass the visitor's query on. One for a path that was requested with parameters
-// applies only if the origin answers 404 or 410.
+// applies only if the origin answers 404 or 410. One whose address has parameters
+// passes no query on.
 func (c *Client) RedirectMissingPaths(ctx context.Context, r RedirectMissingPathsRequest) (*RedirectedPaths, *Response, error) {
 	return fetch[RedirectedPaths](ctx, c, Call{Method: http.MethodPost, Path: "/v1/sites/" + url.PathEscape(string(r.Domain)) + "/redirects", Change: r.Change, Body: r.Body, NoKey: true, Endless: true})
 }

@@ -2892,6 +2892,8 @@ type ListMissingPathsResult struct {
 	// How many of all missing paths have a sure suggestion. Beyond this page, it includes
 	// those that rules redirect by now.
 	Sure int `json:"sure"`
+	// Absent: they were not asked for.
+	Totals *MissingTotals `json:"totals,omitempty"`
 }
 
 type ListOwnershipsResult struct {
@@ -3206,7 +3208,8 @@ type MissingPath struct {
 	Checked bool      `json:"checked,omitempty"`
 	FirstAt time.Time `json:"first_at"`
 	LastAt  time.Time `json:"last_at"`
-	// Without its query. Letters are not percent-encoded.
+	// With the parameters that may name a page, such as ?id=5, but none that track or may
+	// be personal. Letters are not percent-encoded.
 	Path string `json:"path"`
 	// Requests by people since first_at, at least.
 	People int `json:"people"`
@@ -3214,6 +3217,15 @@ type MissingPath struct {
 	Referrers []PathReferrer `json:"referrers"`
 	// Absent: no page is alike, or the path cannot be a link.
 	Suggestion *PathSuggestion `json:"suggestion,omitempty"`
+}
+
+type MissingTotals struct {
+	// Those that some path has, the best first. Beyond this page, they include paths that
+	// rules redirect by now.
+	Reasons []ReasonTotal `json:"reasons"`
+	// Number of further paths: beyond the 10,000 most requested that have no namesake, no
+	// page is searched just for counting.
+	Unsearched int `json:"unsearched"`
 }
 
 type NewCode struct {
@@ -3752,7 +3764,7 @@ type PatchMeInput struct {
 }
 
 type PathRedirect struct {
-	// A path, without a query.
+	// A path, perhaps with the parameters that name a page, such as /index.php?id=5.
 	From string `json:"from"`
 	// A path, or any other destination.
 	To string `json:"to"`
@@ -3767,16 +3779,20 @@ type PathReferrer struct {
 
 type PathSuggestion struct {
 	// same_path: it differs only in case, separators, a slash at the end or an ending such
-	// as .html. same_name: it is the only page with this last segment. several: other pages
-	// have that too. common_name: that is one word, or only numbers. other_section: it is
-	// in another section, year or language. no_sitemap: pages that nobody has visited may
-	// have it too. query: the path was requested with parameters. alike: it only shares
-	// words or letters. One of same_path, same_name, several, common_name, other_section,
-	// no_sitemap, query, alike.
+	// as .html. same_name: it is the only page with this last segment. without_id: it is
+	// one of these but for the old path's id. transliterated: the same but for the marks on
+	// Latin letters. same_link: it is the link for the path with a slash at its end, or
+	// without it. several: other pages have that name too, or old paths with other ids.
+	// common_name: that is one word, or only numbers. other_section: it is in another
+	// section, year or language. no_sitemap: pages that nobody has visited may have it too.
+	// query: the path was requested with parameters. alike: it only shares words or
+	// letters. One of same_path, same_name, without_id, transliterated, same_link, several,
+	// common_name, other_section, no_sitemap, query, alike.
 	Reason string `json:"reason"`
-	// Whether the reason is same_path or same_name.
+	// Whether the reason is same_path, same_name, without_id, transliterated or same_link.
 	Sure bool `json:"sure"`
-	// The most alike path that has lately answered 200, or is in the sitemap.
+	// The most alike path that has lately answered 200, or is in the sitemap; with
+	// same_link, that of the link.
 	To string `json:"to"`
 }
 
@@ -4297,6 +4313,15 @@ type ReadShareInput struct {
 	Password *string `json:"password,omitempty"`
 }
 
+type ReasonTotal struct {
+	Paths int `json:"paths"`
+	// As in a suggestion; none: without one. One of same_path, same_name, without_id,
+	// transliterated, same_link, several, common_name, other_section, no_sitemap, query,
+	// alike, none.
+	Reason string `json:"reason"`
+	Sure   bool   `json:"sure"`
+}
+
 type RecentVisit struct {
 	At time.Time `json:"at"`
 	// Whether the visitor was a bot.
@@ -4349,6 +4374,9 @@ type RedirectPathsInput struct {
 	// The undo of your last request, if this one goes on with it: the new one then takes
 	// back both.
 	Continues *string `json:"continues,omitempty"`
+	// In place of redirects: take the suggestions with one of these reasons, sure or not,
+	// up to 50,000.
+	Reasons []string `json:"reasons,omitempty"`
 	// The redirects to make.
 	Redirects []PathRedirect `json:"redirects,omitempty"`
 	// In place of redirects: take the suggestions that are sure, up to 50,000.
@@ -4363,8 +4391,8 @@ type RedirectProblem struct {
 type RedirectedPaths struct {
 	// Number of redirects that were refused.
 	Failed int `json:"failed"`
-	// With sure: number of sure suggestions beyond the 50,000. Send the request again for
-	// them.
+	// With sure or reasons: number of suggestions beyond the 50,000, at least. Send the
+	// request again for them.
 	Left int `json:"left"`
 	// Number of redirects that were made.
 	Made int `json:"made"`

@@ -5,7 +5,6 @@ package sites
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -44,87 +43,30 @@ func onSite(c *command.Line, cmd *cobra.Command, run func(site link.Domain, args
 	return cmd
 }
 
-// doubts say why a suggestion is not sure.
-var doubts = map[string]string{
-	"several":       "several pages have this name",
-	"common_name":   "a common name",
-	"other_section": "in another section",
-	"no_sitemap":    "no sitemap",
-	"query":         "requested with a query",
-	"alike":         "only alike",
-}
-
-func missingCommand(c *command.Line) *cobra.Command {
-	var request client.ListMissingPathsRequest
-	cmd := &cobra.Command{
-		Use: "missing HOST", Short: "List the paths that the origin answers with 404, with suggestions",
-		Args: usage.Args("HOST"),
-	}
-	cmd.Flags().BoolVar(&request.Sure, "sure", false, "list only paths whose suggestion is sure")
-	cmd.Flags().IntVar(&request.Limit, "limit", 100, "list at most this `number` of paths, up to 1000")
-	cmd.Flags().IntVar(&request.Offset, "offset", 0, "skip this `number` of paths")
-	usage.Complete(cmd, "limit", cobra.NoFileCompletions)
-	usage.Complete(cmd, "offset", cobra.NoFileCompletions)
-	return onSite(c, cmd, func(site link.Domain, _ []string) error {
-		request.Domain = site
-		list, got, err := command.Ask(cmd.Context(), c, (*client.Client).ListMissingPaths, request)
-		if err != nil || c.JSON {
-			return c.WriteUnless(err, got)
-		}
-		rows := make([][]string, len(list.Paths))
-		for i := range list.Paths {
-			rows[i] = missingRow(&list.Paths[i])
-		}
-		err = c.Table("PATH", "PEOPLE", "BOTS", "SUGGESTION", "SURE", "REFERRERS").Write(rows)
-		if list.More {
-			c.Say("There are more: --offset %d", request.Offset+request.Limit)
-		}
-		if list.Sure > 0 {
-			c.Say("To redirect the %s with a sure suggestion: suodi site redirect %s --sure",
-				output.Count(list.Sure, "path"), site)
-		}
-		if list.Sitemap == nil && len(rows) > 0 {
-			c.Say("Only pages that were visited are suggested. To add the others: suodi site sitemap %s FILE", site)
-		}
-		return err
-	})
-}
-
-func missingRow(path *client.MissingPath) []string {
-	to, sure := "-", "-"
-	if found := path.Suggestion; found != nil {
-		to, sure = found.To, "yes"
-		if !found.Sure {
-			sure = "no: " + doubts[found.Reason]
-		}
-	}
-	var referrers []string
-	for _, referrer := range path.Referrers {
-		referrers = append(referrers, fmt.Sprintf("%s (%d)", referrer.Name, referrer.Visits))
-	}
-	people, bots := output.Grouped(path.People), output.Grouped(path.Bots)
-	return []string{path.Path, people, bots, to, sure, output.OrDash(strings.Join(referrers, ", "))}
-}
-
 func redirectCommand(c *command.Line) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "redirect HOST (FROM TO | --sure)", Short: "Redirect a missing path, or all with a sure suggestion",
-		Long: "Create permanent redirects with the tag moved. The last line says how to take them back. Exits with 1 if some were refused.",
+		Use:   "redirect HOST (FROM TO | --sure | --reason REASON)",
+		Short: "Redirect a missing path, or accept suggestions together",
+		Long:  "Create permanent redirects with the tag moved. The last line says how to take them back. Exits with 1 if some were refused.",
 		Example: "  suodi site redirect shop.example /old/green-tea.html /tea/green\n" +
-			"  suodi site redirect shop.example --sure",
+			"  suodi site redirect shop.example --sure\n" +
+			"  suodi site redirect shop.example --reason common_name --reason no_sitemap",
 		Args: usage.ArgsFrom("HOST", "FROM", "TO"),
 	}
 	sure := cmd.Flags().Bool("sure", false, "take all suggestions that are sure")
+	var reasons []string
+	reasonFlag(cmd, &reasons, "take all suggestions with this `reason`, sure or not; may be repeated")
 	return onSite(c, cmd, func(site link.Domain, args []string) error {
 		request := client.RedirectMissingPathsRequest{Domain: site}
 		request.Change.WaitEdges = true
+		accepts := *sure || len(reasons) > 0
 		switch {
-		case *sure && len(args) == 0:
-			request.Body.Sure = new(true)
-		case !*sure && len(args) == 2:
+		case accepts && len(args) == 0:
+			request.Body.Sure, request.Body.Reasons = sure, reasons
+		case !accepts && len(args) == 2:
 			request.Body.Redirects = []client.PathRedirect{{From: args[0], To: args[1]}}
 		default:
-			return usage.Wrong(cmd, "give FROM and TO, or else --sure")
+			return usage.Wrong(cmd, "give FROM and TO, or else --sure or --reason")
 		}
 		total, err := redirectAll(cmd, c, request)
 		if total != nil {

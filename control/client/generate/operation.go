@@ -41,6 +41,7 @@ var endless = map[string]bool{
 	"import-links": true, "edit-links": true, "undo-edit": true, "edit-blocklist": true, "put-blocklist": true, "put-list": true, "purge-trash": true, "verify-audit": true,
 	"export-links": true, "export-clicks": true, "import-conversions": true, "undo-conversion-import": true,
 	"redirect-missing-paths": true, "undo-path-redirects": true, "put-sitemap": true, "check-site-addresses": true,
+	"export-missing-paths": true,
 }
 
 // ofChange are the parameters that client.Change contains.

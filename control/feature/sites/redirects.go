@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// maxSureAtOnce is how many sure redirects one request makes. Each request looks through all missing paths.
-	maxSureAtOnce = 50_000
+	// maxAcceptedAtOnce is how many suggestions one request takes. Each request looks through all missing paths.
+	maxAcceptedAtOnce = 50_000
 	// maxShown is how many redirects, and how many problems, an answer names.
 	maxShown = 100
 	// undoneAtOnce is how many links one command deletes.
@@ -38,7 +38,7 @@ func (w EdgeWait) request() *endpoint.Request {
 
 // pathRedirect leads from a missing path to a page.
 type pathRedirect struct {
-	From string `json:"from" maxLength:"8192" doc:"A path, without a query."`
+	From string `json:"from" maxLength:"8192" doc:"A path, perhaps with the parameters that name a page, such as /index.php?id=5."`
 	To   string `json:"to" maxLength:"8192" doc:"A path, or any other destination."`
 }
 
@@ -48,6 +48,7 @@ type redirectPathsInput struct {
 	Body struct {
 		Redirects []pathRedirect `json:"redirects,omitempty" maxItems:"1000" doc:"The redirects to make."`
 		Sure      bool           `json:"sure,omitempty" doc:"In place of redirects: take the suggestions that are sure, up to 50,000."`
+		Reasons   []string       `json:"reasons,omitempty" maxItems:"11" enum:"same_path,same_name,without_id,transliterated,same_link,several,common_name,other_section,no_sitemap,query,alike" doc:"In place of redirects: take the suggestions with one of these reasons, sure or not, up to 50,000."`
 		Continues string         `json:"continues,omitempty" maxLength:"200" doc:"The undo of your last request, if this one goes on with it: the new one then takes back both."`
 	}
 }
@@ -63,7 +64,7 @@ type redirectedPaths struct {
 	Redirects []pathRedirect    `json:"redirects" doc:"The first 100 of them."`
 	Failed    int               `json:"failed" doc:"Number of redirects that were refused."`
 	Problems  []redirectProblem `json:"problems" doc:"Why the first 100 of them were."`
-	Left      int               `json:"left" doc:"With sure: number of sure suggestions beyond the 50,000. Send the request again for them."`
+	Left      int               `json:"left" doc:"With sure or reasons: number of suggestions beyond the 50,000, at least. Send the request again for them."`
 	Undo      string            `json:"undo,omitempty" doc:"What takes these redirects back; absent: none was made."`
 }
 
@@ -86,7 +87,7 @@ func (s *Service) registerRedirects(to *endpoint.Operations) {
 		"redirect-missing-paths", "POST /v1/sites/{domain}/redirects", "sites",
 		"Redirect missing paths; each fails independently",
 	)
-	redirect.Description = "Creates links with the status 301 and the tag moved, which pass the visitor's query on. One for a path that was requested with parameters applies only if the origin answers 404 or 410."
+	redirect.Description = "Creates links with the status 301 and the tag moved, which pass the visitor's query on. One for a path that was requested with parameters applies only if the origin answers 404 or 410. One whose address has parameters passes no query on."
 	endpoint.Register(to, redirect, s.redirectPaths)
 	undo := endpoint.Operation(
 		"undo-path-redirects", "POST /v1/sites/{domain}/redirects/undo", "sites",
@@ -104,8 +105,10 @@ func (s *Service) redirectPaths(
 		return nil, err
 	}
 	wanted := in.Body.Redirects
-	if in.Body.Sure == (len(wanted) > 0) {
-		return nil, endpoint.InvalidField("redirects", "", "must be given, or else sure, but not both")
+	filter := MissingFilter{Sure: in.Body.Sure, Reasons: in.Body.Reasons}
+	accepts := filter.Sure || len(filter.Reasons) > 0
+	if accepts == (len(wanted) > 0) {
+		return nil, endpoint.InvalidField("redirects", "", "must be given, or else sure or reasons, but not both")
 	}
 	receipt := move.Receipt{Actor: endpoint.Actor(ctx)}
 	if in.Body.Continues != "" {
@@ -115,8 +118,8 @@ func (s *Service) redirectPaths(
 		}
 	}
 	body := redirectedPaths{Redirects: []pathRedirect{}, Problems: []redirectProblem{}}
-	if in.Body.Sure {
-		if wanted, body.Left, err = s.sureRedirects(ctx, site); err != nil {
+	if accepts {
+		if wanted, body.Left, err = s.suggestedRedirects(ctx, filter.suggestions(site)); err != nil {
 			return nil, err
 		}
 	}
@@ -129,20 +132,23 @@ func (s *Service) redirectPaths(
 	return endpoint.Answer(result, body), nil
 }
 
-// sureRedirects returns the sure suggestions that one request takes, and how many are left for the next.
-func (s *Service) sureRedirects(ctx context.Context, site link.Domain) (sure []pathRedirect, left int, err error) {
-	survey, err := s.survey(ctx, move.Query{Domain: site, OnlySure: true, Limit: maxSureAtOnce})
+// suggestedRedirects returns the suggestions that one request takes, and how many are left for the next.
+func (s *Service) suggestedRedirects(
+	ctx context.Context, query move.Query,
+) (suggested []pathRedirect, left int, err error) {
+	query.Limit = maxAcceptedAtOnce
+	survey, err := s.survey(ctx, query)
 	if err != nil {
 		return nil, 0, err
 	}
 	// A link would overtake the rule that redirects such a path.
-	if err := s.noteMended(ctx, site, survey.DropRedirected(ctx, s.edgeOf(site))); err != nil {
+	if err := s.noteMended(ctx, query.Domain, survey.DropRedirected(ctx, s.edgeOf(query.Domain))); err != nil {
 		return nil, 0, err
 	}
 	for _, path := range survey.Paths {
-		sure = append(sure, pathRedirect{From: path.GetPath(), To: path.Page})
+		suggested = append(suggested, pathRedirect{From: path.GetPath(), To: path.Page})
 	}
-	return sure, survey.Sure - len(sure), nil
+	return suggested, survey.Left, nil
 }
 
 // createRedirects creates links, and adds what became of each to an answer and a receipt.

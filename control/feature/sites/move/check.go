@@ -182,7 +182,7 @@ func Findings(domain link.Domain, journeys []Journey) *feedpb.SitePaths {
 	found := &feedpb.SitePaths{Domain: string(domain)}
 	for i := range journeys {
 		j := &journeys[i]
-		if path := sitepath.Of(j.at()); j.Verdict == NotFound && path != "" {
+		if path := sitepath.AddressOf(j.at()); j.Verdict == NotFound && path != "" {
 			if missing[path] == nil {
 				missing[path] = &feedpb.MissingPath{Path: path}
 				found.Missing = append(found.Missing, missing[path])
@@ -190,9 +190,17 @@ func Findings(domain link.Domain, journeys []Journey) *feedpb.SitePaths {
 			sitepath.Add(missing[path], &feedpb.MissingPath{Checked: true, Queried: sitepath.HasOwnQuery(j.at())})
 		}
 		answersItself := len(j.Via) == 0 && (j.Verdict == Arrives || j.Verdict == Gone)
-		if path := sitepath.PageOf(j.first); (answersItself || len(j.Via) > 0) && path != "" {
+		if path := mendedBy(j.first); (answersItself || len(j.Via) > 0) && path != "" {
 			found.Mended = append(found.Mended, path)
 		}
 	}
 	return found
+}
+
+// mendedBy returns the missing address that is settled when a target is answered. It is empty if there is none.
+func mendedBy(target string) string {
+	if address := sitepath.AddressOf(target); strings.Contains(address, "?") {
+		return address
+	}
+	return sitepath.PageOf(target)
 }

@@ -70,7 +70,8 @@ func TestCheck(t *testing.T) {
 		t.Errorf("redirects without an end: %v", endless)
 	}
 	missing := move.Findings(edge.Domain, journeys).GetMissing()
-	if len(missing) != 2 || missing[0].GetQueried() || missing[1].GetPath() != "/nowhere" || !missing[1].GetQueried() {
+	if len(missing) != 2 || missing[0].GetQueried() ||
+		missing[1].GetPath() != "/nowhere?id=1" || !missing[1].GetQueried() {
 		t.Errorf("missing are %v", missing)
 	}
 }

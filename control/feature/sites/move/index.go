@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 )
 
 const (
@@ -23,15 +24,17 @@ type Index struct {
 	// complete says that the pages include a sitemap's, and not only those that happened to be visited.
 	complete bool
 
+	// All keys but those of byWord are in their plain form.
 	byKey, byName, byWord map[string][]int32
 	folders               map[string]bool // the names of all
+	numbered              map[string]bool // the names that some page has with a number
 }
 
 // NewIndex returns the index of some pages, each of which is there once. Of two that are as good, the earlier is
 // suggested. Complete says that they include a sitemap's.
 func NewIndex(pages []string, complete bool) *Index {
 	x := &Index{
-		pages: pages, complete: complete, folders: map[string]bool{},
+		pages: pages, complete: complete, folders: map[string]bool{}, numbered: map[string]bool{},
 		byKey:  make(map[string][]int32, len(pages)),
 		byName: make(map[string][]int32, len(pages)),
 		byWord: map[string][]int32{},
@@ -39,13 +42,16 @@ func NewIndex(pages []string, complete bool) *Index {
 	add := func(to map[string][]int32, key string, page int) { to[key] = append(to[key], int32(page)) }
 	for i, page := range pages {
 		s := shapeOf(page)
-		add(x.byKey, s.key(), i)
-		add(x.byName, s.nameKey(), i)
+		add(x.byKey, plain(s.key()), i)
+		add(x.byName, plain(s.nameKey()), i)
 		for _, word := range searchWords(s) {
 			add(x.byWord, word, i)
 		}
-		for _, folder := range s.folders() {
+		for _, folder := range s.plainFolders() {
 			x.folders[folder] = true
+		}
+		for _, stem := range s.stems() {
+			x.numbered[plain(stem.nameKey())] = true
 		}
 	}
 	return x
@@ -84,6 +90,27 @@ func (x *Index) Suggest(path string, usable func(page string) bool) Suggestion {
 		return Suggestion{}
 	}
 	return found
+}
+
+// SuggestForQuery is Suggest for a path with parameters, one of which may have the name of the page.
+func (x *Index) SuggestForQuery(path, query string, usable func(page string) bool) Suggestion {
+	const shortestName = 3 // Every site has a page 2.
+	for pair := range strings.SplitSeq(query, "&") {
+		_, value, _ := strings.Cut(pair, "=")
+		if len(value) < shortestName {
+			continue
+		}
+		if found := x.Match("/"+value, usable); found.Page != "" {
+			return Suggestion{found.Page, Queried}
+		}
+	}
+	// The path of a script that serves all pages, or of a page that still exists, says nothing about what is missing.
+	old := shapeOf(path)
+	isPath := func(page int32) bool { return x.pages[page] == path }
+	if len(old.segments) == 0 || slices.ContainsFunc(x.byKey[plain(old.key())], isPath) {
+		return Suggestion{}
+	}
+	return x.Suggest(path, usable)
 }
 
 // rarity is how much it says that two paths share a word.
@@ -134,7 +161,7 @@ func (c candidate) compare(other candidate) int {
 
 func (x *Index) mostAlike(s shape, usable func(string) bool) (best string) {
 	most := minLikeness
-	namesakes := x.byName[s.nameKey()]
+	namesakes := x.byName[plain(s.nameKey())]
 	compared := slices.Clone(namesakes[:min(len(namesakes), maxNamesakes)])
 	for _, candidate := range x.candidates(s) {
 		compared = append(compared, candidate.page)

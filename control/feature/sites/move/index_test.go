@@ -15,7 +15,8 @@ func TestSuggestions(t *testing.T) {
 	t.Parallel()
 	pages := strings.Fields(`/ /about /contact /shop/ /shop/green-tea /shop/men/red-shirt /shop/women/red-shirt
 		/shop/women/blue-shirt /blog/brewing-at-home /news/2024/annual-report /en/gift-cards /files/price-list.pdf
-		/shop/item-123 /shop/1001 /商品/西湖龙井 /help/shipping-and-returns`)
+		/shop/item-123 /shop/1001 /商品/西湖龙井 /help/shipping-and-returns /zubehoer/gruene-kanne /shop/crème-brulée
+		/shop/tea-pot /shop/kettle /shop/kettle-300 /shop/sencha /shop/schoen /shop/schon /shop/かき`)
 	whole, visited := move.NewIndex(pages, true), move.NewIndex(pages, false)
 	for _, c := range []struct {
 		index      *move.Index
@@ -37,6 +38,22 @@ func TestSuggestions(t *testing.T) {
 		{whole, "/de/gift-cards", "/en/gift-cards other_section"},
 		{whole, "/team/contact", "/contact common_name"},
 		{whole, "/posts/1001", "/shop/1001 common_name"},
+		{whole, "/products/4711-green-tea.html", "/shop/green-tea without_id"},
+		{whole, "/products/green-tea-p12.html", "/shop/green-tea without_id"},
+		{whole, "/shop/green-tea/4711", "/shop/green-tea without_id"},
+		{whole, "/shop/sencha_4711", "/shop/sencha without_id"},
+		{whole, "/shop/men/17-red-shirt", "/shop/men/red-shirt without_id"},
+		{whole, "/zubehör/grüne-kanne-815", "/zubehoer/gruene-kanne without_id"},
+		{whole, "/shop/kettle-200", "/shop/kettle several"},
+		{whole, "/men/17-blue-shirt", "/shop/women/blue-shirt other_section"},
+		{whole, "/shop/green-tea-2019", "/shop/green-tea alike"},
+		{whole, "/shop/green-tea-2", "/shop/green-tea alike"},
+		{whole, "/Zubehör/Grüne_Kanne.html", "/zubehoer/gruene-kanne transliterated"},
+		{whole, "/zubeh%F6r/gr%FCne-kanne", "/zubehoer/gruene-kanne transliterated"},
+		{whole, "/products/creme-brulee", "/shop/crème-brulée transliterated"},
+		{whole, "/shop/schön", "/shop/schon several"},
+		{whole, "/shop/tea-poet", "/shop/tea-pot alike"},
+		{whole, "/shop/かぎ", " "},
 		{whole, "/contcat", "/contact alike"},
 		{whole, "/returns-and-shipping", "/help/shipping-and-returns alike"},
 		{whole, "/shop/item-124", " "},

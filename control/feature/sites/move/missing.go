@@ -14,7 +14,15 @@ import (
 	"suodi/raftstore"
 )
 
-// Missing is a path that the origin has answered with 404, and that no link answers.
+const (
+	// maxSearched is for how many paths a search by words is made only to count them. It costs a hundred times as much
+	// as finding a namesake, and a scanner leaves any number of paths that have none.
+	maxSearched = 10_000
+	// trendPages is how many pages of the newest links show where a site's paths have been redirected to so far.
+	trendPages, linksPerPage = 4, 5000
+)
+
+// Missing is an address that the origin has answered with 404, and that no link answers.
 type Missing struct {
 	*feedpb.MissingPath
 	Suggestion
@@ -24,20 +32,40 @@ type Missing struct {
 type Survey struct {
 	// Paths are some of the missing ones: first those that most people have asked for, and then most crawlers.
 	Paths []Missing
-	// More says that further ones follow.
-	More bool
-	// Sure is how many of all have a suggestion that is sure.
-	Sure int
+	// Left is how many of the wanted ones follow, at least.
+	Left int
+	// Totals says how many of all have each reason. Unless the query asks for them, only the sure reasons are complete.
+	Totals map[Reason]int
+	// Unsearched is how many paths are in no total, because no page was searched for them.
+	Unsearched int
 	// Pages is among how many pages suggestions were looked for.
 	Pages int
 }
 
+// Sure returns how many of all paths have a suggestion that is sure.
+func (s *Survey) Sure() (sure int) {
+	for reason, total := range s.Totals {
+		if reason.IsSure() {
+			sure += total
+		}
+	}
+	return sure
+}
+
 // Query says which missing paths are wanted.
 type Query struct {
-	Domain        link.Domain
-	OnlySure      bool
+	Domain   link.Domain
+	OnlySure bool
+	// Reasons are those of the wanted paths; none: all.
+	Reasons []Reason
+	// Totals asks for the totals of all reasons.
+	Totals        bool
 	Offset, Limit int
 	Now           time.Time
+}
+
+func (q *Query) wants(reason Reason) bool {
+	return (reason.IsSure() || !q.OnlySure) && (len(q.Reasons) == 0 || slices.Contains(q.Reasons, reason))
 }
 
 // surveyor is the work on one query.
@@ -46,7 +74,10 @@ type surveyor struct {
 	reader    raftstore.Reader
 	index     *Index
 	isMissing map[string]bool
-	err       error // the first of looking up links
+	// wantsUnsure says that some of the wanted reasons are not sure.
+	wantsUnsure bool
+	searched    int   // paths that had no namesake
+	err         error // the first of looking up links
 }
 
 // Survey lists the missing paths of a site with their suggestions. The reader must see all links of the domain.
@@ -56,9 +87,10 @@ func (c *Indexes) Survey(ctx context.Context, r raftstore.Reader, q Query) (*Sur
 		return nil, err
 	}
 	s := &surveyor{Query: q, reader: r, index: index, isMissing: map[string]bool{}}
-	var all []*feedpb.MissingPath
+	s.wantsUnsure = slices.ContainsFunc(Reasons(), func(r Reason) bool { return !r.IsSure() && q.wants(r) })
+	var all []Missing
 	err = state.EachMissingPath(r, string(q.Domain), q.Now, func(path *feedpb.MissingPath) error {
-		all = append(all, path)
+		all = append(all, Missing{MissingPath: path})
 		s.isMissing[path.GetPath()] = true
 		return ctx.Err()
 	})
@@ -66,62 +98,139 @@ func (c *Indexes) Survey(ctx context.Context, r raftstore.Reader, q Query) (*Sur
 		return nil, err
 	}
 	slices.SortFunc(all, byDemand)
-	survey := &Survey{Pages: index.Len()}
+	if err := s.match(ctx, all); err != nil {
+		return nil, err
+	}
+	survey := &Survey{Pages: index.Len(), Totals: map[Reason]int{}}
 	for i := 0; i < len(all) && ctx.Err() == nil; i++ {
 		s.add(survey, all[i])
 	}
 	return survey, cmp.Or(s.err, ctx.Err())
 }
 
-func byDemand(a, b *feedpb.MissingPath) int {
-	order := cmp.Or(cmp.Compare(b.GetPeople(), a.GetPeople()), cmp.Compare(sitepath.Weight(b), sitepath.Weight(a)))
+func byDemand(a, b Missing) int {
+	weightOf := func(path Missing) uint64 { return sitepath.Weight(path.MissingPath) }
+	order := cmp.Or(cmp.Compare(b.GetPeople(), a.GetPeople()), cmp.Compare(weightOf(b), weightOf(a)))
 	if order != 0 {
 		return order
 	}
 	return strings.Compare(a.GetPath(), b.GetPath())
 }
 
+// match gives the paths that have a namesake their suggestion, which may still be one that a link answers.
+func (s *surveyor) match(ctx context.Context, all []Missing) error {
+	trend := NewTrend()
+	for i := 0; i < len(all) && ctx.Err() == nil; i++ {
+		path := &all[i]
+		if strings.Contains(path.GetPath(), "?") {
+			continue
+		}
+		path.Suggestion = s.index.Match(path.GetPath(), s.isPresent)
+		if path.Page != "" {
+			trend.Add(path.GetPath(), path.Page)
+		}
+	}
+	err := s.addLinks(trend)
+	for i, path := range all {
+		all[i].Suggestion = trend.Review(path.GetPath(), path.Suggestion)
+	}
+	return cmp.Or(err, ctx.Err(), s.matchLinks(all))
+}
+
+// matchLinks lets /tours lead to the link tours/, and the other way round: somebody has decided where that goes.
+func (s *surveyor) matchLinks(all []Missing) error {
+	keys := make([]link.Key, len(all))
+	for i, path := range all {
+		slug, hadSlash := strings.CutSuffix(path.GetPath()[1:], "/")
+		if !hadSlash {
+			slug += "/"
+		}
+		keys[i] = link.Key{Domain: s.Domain, Slug: link.Slug(slug)}
+	}
+	return state.GetLinks(s.reader, keys, func(i int, l *link.Link) {
+		path, to := &all[i], sitepath.Of(l.URL)
+		agrees := path.Reason.IsSure() && to == path.Page // Then the page itself is the shorter way.
+		if l.State == link.StateActive && !keys[i].Slug.HasQuery() && to != path.GetPath() && !agrees {
+			path.Suggestion = Suggestion{"/" + string(keys[i].Slug), SameLink}
+		}
+	})
+}
+
+// addLinks adds the redirects that exist. Without them, what is left after the sure ones would be a trend of its own.
+func (s *surveyor) addLinks(trend *Trend) error {
+	query := state.LinkQuery{Domain: s.Domain, Limit: linksPerPage}
+	for range trendPages {
+		links, next, err := state.ListLinks(s.reader, query)
+		for _, l := range links {
+			path := "/" + string(l.Slug)
+			if to := sitepath.Of(l.URL); to != "" && !l.Slug.HasQuery() && !s.isMissing[path] {
+				trend.Add(path, to)
+			}
+		}
+		if err != nil || next == 0 {
+			return err
+		}
+		query.After = next
+	}
+	return nil
+}
+
 // add counts a path, and lists it if it is wanted. A scanner's paths that are not listed cost no look at the state.
-func (s *surveyor) add(survey *Survey, path *feedpb.MissingPath) {
-	match := s.index.Match(path.GetPath(), s.isPresent)
-	mayBeSure := match.Reason.IsSure() && !path.GetQueried()
-	if !mayBeSure && (s.OnlySure || survey.More) || s.hasLink(path.GetPath()) {
+func (s *surveyor) add(survey *Survey, path Missing) {
+	mayBeListed := s.wantsUnsure && survey.Left == 0
+	isCounted := s.Totals && (path.Page != "" || s.searched < maxSearched)
+	if !path.Reason.IsSure() && !mayBeListed && !isCounted {
+		survey.Unsearched++
 		return
 	}
-	isSure := mayBeSure && mayBeSlug(path.GetPath()) && !s.hasLink(match.Page)
-	if isSure {
-		survey.Sure++
+	if s.isAnswered(path.GetPath()) {
+		return
 	}
+	path.Suggestion = s.settle(path)
+	survey.Totals[path.Reason]++
 	switch {
-	case s.OnlySure && !isSure:
+	case !s.wants(path.Reason):
 	case s.Offset > 0:
 		s.Offset--
 	case len(survey.Paths) == s.Limit:
-		survey.More = true
-	case isSure:
-		survey.Paths = append(survey.Paths, Missing{path, match})
+		survey.Left++
 	default:
-		survey.Paths = append(survey.Paths, Missing{path, s.guess(path)})
+		survey.Paths = append(survey.Paths, path)
 	}
 }
 
-func mayBeSlug(path string) bool {
-	_, err := SlugOf(path)
-	return err == nil
-}
-
-// guess returns the suggestion for a path that has no sure one.
-func (s *surveyor) guess(path *feedpb.MissingPath) Suggestion {
-	if !mayBeSlug(path.GetPath()) {
-		return Suggestion{}
+// settle returns the suggestion for a path that no link answers.
+func (s *surveyor) settle(path Missing) Suggestion {
+	if _, err := SlugOf(path.GetPath()); err != nil {
+		return Suggestion{Reason: None}
 	}
-	// A page that a link answers would make a chain.
-	found := s.index.Suggest(path.GetPath(), func(page string) bool { return s.isPresent(page) && !s.hasLink(page) })
+	found := path.Suggestion
+	if found.Page == "" || found.Reason != SameLink && s.linkAt(found.Page) != nil {
+		found = s.search(path.GetPath())
+	}
 	switch {
-	case !found.Reason.IsSure():
-	case path.GetQueried():
+	case found.Page == "":
+		found.Reason = None
+	case found.Reason.IsSure() && path.GetQueried():
 		found.Reason = Queried
-	default: // It is the only one left because links answer its namesakes.
+	}
+	return found
+}
+
+// search returns the suggestion for an address that has no usable namesake. It is never sure.
+func (s *surveyor) search(address string) Suggestion {
+	s.searched++
+	// A page that a link answers would make a chain.
+	isUsable := func(page string) bool { return s.isPresent(page) && s.linkAt(page) == nil }
+	if path, query, hasQuery := strings.Cut(address, "?"); hasQuery {
+		found := s.index.SuggestForQuery(path, query, isUsable)
+		if found.Reason.IsSure() {
+			found.Reason = Queried
+		}
+		return found
+	}
+	found := s.index.Suggest(address, isUsable)
+	if found.Reason.IsSure() { // It is the only one left because links answer its namesakes.
 		found.Reason = Several
 	}
 	return found
@@ -130,10 +239,16 @@ func (s *surveyor) guess(path *feedpb.MissingPath) Suggestion {
 // isPresent reports whether a page is not known to be missing, as one in a sitemap may be.
 func (s *surveyor) isPresent(page string) bool { return !s.isMissing[page] }
 
-func (s *surveyor) hasLink(path string) bool {
-	found, err := state.GetLink(s.reader, link.Key{Domain: s.Domain, Slug: link.Slug(path[1:])})
+// isAnswered reports whether an address has a link. That of its path answers it with any query.
+func (s *surveyor) isAnswered(address string) bool {
+	path, _, hasQuery := strings.Cut(address, "?")
+	return s.linkAt(address) != nil || hasQuery && s.linkAt(path) != nil
+}
+
+func (s *surveyor) linkAt(address string) *link.Link {
+	found, err := state.GetLink(s.reader, link.Key{Domain: s.Domain, Slug: link.Slug(address[1:])})
 	s.err = cmp.Or(s.err, err)
-	return found != nil
+	return found
 }
 
 // DropRedirected takes the paths off a survey that an edge redirects by now, although no link has them as its slug:
@@ -149,9 +264,7 @@ func (s *Survey) DropRedirected(ctx context.Context, edge Edge) (dropped []strin
 		if !isRedirect(answers[sitepath.Escaped(path.GetPath())]) {
 			return false
 		}
-		if path.Reason.IsSure() {
-			s.Sure--
-		}
+		s.Totals[path.Reason]--
 		dropped = append(dropped, path.GetPath())
 		return true
 	})

@@ -16,12 +16,17 @@ import (
 // Tag is on the links that are made for missing paths.
 const Tag = "moved"
 
-// SlugOf returns the slug of the link that answers a path, and no other. Its error is a *link.FieldError.
+// SlugOf returns the slug of the link that answers a path, and no other. The path may have parameters. Its error is a
+// *link.FieldError.
 func SlugOf(path string) (link.Slug, error) {
-	if strings.Contains(path, "?") || sitepath.Of(path) == "" {
-		return "", link.Refuse("from", path, "is not a path", "begin it with a slash, and leave out its query")
+	address := sitepath.Of(path)
+	if address == "" {
+		return "", link.Refuse("from", path, "is not a path", "begin it with a slash")
 	}
-	slug, err := link.ParseSlug(sitepath.Of(path)[1:])
+	if at := strings.Index(path, "?"); at >= 0 {
+		address += path[at:]
+	}
+	slug, err := link.ParseSlug(address[1:])
 	if err == nil && slug.IsPrefix() {
 		return "", link.Refuse("from", path, "would match all paths below it", "create such a link yourself")
 	}
@@ -35,7 +40,7 @@ type Redirect struct {
 	URL     string       `json:"url"`
 	Status  int          `json:"status"`
 	Tags    []string     `json:"tags"`
-	Forward link.Forward `json:"forward"`
+	Forward link.Forward `json:"forward,omitzero"`
 	// IfMissing keeps the pages that the same path may have with other queries.
 	IfMissing bool `json:"if_missing,omitempty"`
 }
@@ -44,10 +49,14 @@ type Redirect struct {
 func NewRedirect(domain link.Domain, from, to string, queried bool) (Redirect, error) {
 	const movedPermanently = 301
 	slug, err := SlugOf(from)
-	return Redirect{
+	redirect := Redirect{
 		Domain: domain, Slug: slug, URL: to, Status: movedPermanently, Tags: []string{Tag},
-		Forward: link.Forward{Query: link.QueryAppend.String()}, IfMissing: queried,
-	}, err
+		IfMissing: queried || slug.HasQuery(),
+	}
+	if !slug.HasQuery() { // The new site may take the old one's ?p=12 for another page.
+		redirect.Forward.Query = link.QueryAppend.String()
+	}
+	return redirect, err
 }
 
 // Receipt names the redirects that were made together, so that undoing them needs nothing stored. They are the links

@@ -24,6 +24,15 @@ func EscapeFormula(s string) string {
 	return s
 }
 
+// EscapeText escapes a text for a table with the column more, so that spreadsheets neither run nor convert it. A Reader
+// restores it.
+func EscapeText(s string) string {
+	if converted.MatchString(s) {
+		return "'" + s
+	}
+	return EscapeFormula(s)
+}
+
 // inert escapes a text for the files of other services, which have no apostrophes within texts.
 func inert(s string) string {
 	if formula.MatchString(s) {
