@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"suodi/edge/rate"
@@ -45,7 +46,12 @@ func (v *visit) forwardedClient() netip.Addr {
 		}
 		for line := header.Value; len(line) > 0; {
 			comma := bytes.LastIndexByte(line, ',')
-			address, valid := parseForwarded(borrowString(bytes.TrimSpace(line[comma+1:])))
+			entry := bytes.TrimSpace(line[comma+1:])
+			line = line[:max(comma, 0)]
+			if len(entry) == 0 { // a list may have empty elements (RFC 9110, 5.6.1)
+				continue
+			}
+			address, valid := parseForwarded(borrowString(entry))
 			if !valid {
 				return nearest
 			}
@@ -53,14 +59,16 @@ func (v *visit) forwardedClient() netip.Addr {
 				return address
 			}
 			nearest = address
-			line = line[:max(comma, 0)]
 		}
 	}
 	return nearest
 }
 
-// parseForwarded parses an address, which some proxies write with a port.
+// parseForwarded parses an address, which some proxies write with a port or in brackets.
 func parseForwarded(entry string) (address netip.Addr, valid bool) {
+	if strings.HasPrefix(entry, "[") && strings.HasSuffix(entry, "]") {
+		entry = entry[1 : len(entry)-1]
+	}
 	address, err := netip.ParseAddr(entry)
 	if err != nil {
 		var withPort netip.AddrPort

@@ -24,10 +24,12 @@ func (v *visit) isUnencrypted() bool {
 	return v.proxySays("http")
 }
 
-// proxySays reports whether X-Forwarded-Proto names a scheme.
+// proxySays reports whether X-Forwarded-Proto names a scheme. Proxies in a row make a list of it, which begins with the
+// visitor's.
 func (v *visit) proxySays(scheme string) bool {
-	said := borrowString(v.headers.forwardedProto)
-	return said != "" && strings.EqualFold(said, scheme)
+	list := strings.TrimLeft(borrowString(v.headers.forwardedProto), ", \t")
+	first, _, _ := strings.Cut(list, ",")
+	return strings.EqualFold(strings.TrimSpace(first), scheme)
 }
 
 // needsHTTPS reports whether a visit came over HTTP although the cluster manages a certificate for its host. Requests
