@@ -1,6 +1,19 @@
 package main
 
-import "os"
+import (
+	"os"
+	"runtime/debug"
+
+	"suodi/edge/limit"
+)
+
+// limitMemory makes the collector work harder before the edge runs out of memory. A fifth is left for what the runtime
+// does not count. An operator's GOMEMLIMIT comes first.
+func limitMemory() {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(limit.Memory() / 5 * 4)
+	}
+}
 
 // ballastSize is how much memory an edge with TLS fills before the collector runs, beyond what it would anyway.
 const ballastSize = 32 << 20

@@ -66,6 +66,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if settings.checkConfig {
 		return config.Check()
 	}
+	limitMemory()
 	defer runtime.KeepAlive(newBallast(config.TLS != ""))
 	server, err := edge.Open(config)
 	if err != nil {
