@@ -35,12 +35,36 @@ type Passage struct {
 	IfMissing bool
 	Account   Account
 
+	isFromProxy    bool // a trusted proxy has sent the request
+	hasCredentials bool // the request has an Authorization header
+
 	domain *domain
 	line   *LogLine // waits for the status; nil: the request is not logged
 }
 
 // HasSites reports whether any domain has an origin. The routing may be nil.
 func (r *Routing) HasSites() bool { return r != nil && r.hasSites }
+
+// Sites returns the domains that have an origin, in any order. The routing may be nil.
+func (r *Routing) Sites() (sites []*Site) {
+	if !r.HasSites() {
+		return nil
+	}
+	for _, d := range r.domains {
+		if d.site != nil {
+			sites = append(sites, d.site)
+		}
+	}
+	return sites
+}
+
+// Scheme returns the one with which the visitor has asked.
+func (p *Passage) Scheme() string {
+	if p.Encrypted {
+		return "https"
+	}
+	return "http"
+}
 
 // IsSite reports whether the domain that answers a Host header has an origin. The routing may be nil.
 func (r *Routing) IsSite(header []byte) bool {
@@ -62,7 +86,10 @@ func (v *visit) passToOrigin() flow {
 		Client:    v.client(),
 		Encrypted: v.isEncrypted(),
 		IfMissing: v.ifMissing,
-		domain:    v.domain,
+
+		isFromProxy:    v.isFromProxy(),
+		hasCredentials: v.request.header("Authorization") != nil,
+		domain:         v.domain,
 	}
 	return stop
 }

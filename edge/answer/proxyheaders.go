@@ -24,3 +24,15 @@ func IsProxyHeader(name string) bool {
 	}
 	return strings.HasPrefix(name, "X-Forwarded-") || slices.Contains(trustedHeaders, name)
 }
+
+// identityHeaders are those among them in which a sign-in proxy says who the visitor is.
+var identityHeaders = []string{
+	"X-Forwarded-User", "X-Forwarded-Email", "X-Forwarded-Groups", "X-Forwarded-Preferred-Username",
+	"X-Forwarded-Access-Token",
+}
+
+// Withholds reports whether the origin must not get a request's header with a canonical name.
+func (p *Passage) Withholds(name string) bool {
+	isVouchedFor := p.isFromProxy && slices.Contains(identityHeaders, name)
+	return IsProxyHeader(name) && !isVouchedFor
+}
