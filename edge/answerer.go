@@ -9,6 +9,7 @@ import (
 	"suodi/edge/answer"
 	"suodi/edge/click"
 	"suodi/edge/clicks"
+	"suodi/edge/limit"
 	"suodi/edge/sales"
 	"suodi/edge/site"
 	"suodi/edge/supply"
@@ -67,6 +68,9 @@ func (s *Server) newOrigins() *site.Proxy {
 	config.Private = s.config.PrivateOrigins
 	config.Cluster = s.heldCluster
 	config.MaxOpen = cmp.Or(config.MaxOpen, maxConnections()/2) // each needs a descriptor beside its visitor's
+	if config.Memory == nil {
+		config.Memory = limit.Memory
+	}
 	config.Report = s.notePassed
 	config.Logger = s.loggerOf("site")
 	return site.New(config)

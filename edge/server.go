@@ -152,6 +152,8 @@ func (s *Server) Close() error {
 	s.release()
 	if s.sites != nil {
 		s.sites.close()
+	}
+	if s.origins != nil {
 		s.origins.Close()
 	}
 	return s.closeErr

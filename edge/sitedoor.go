@@ -48,10 +48,14 @@ func (s *Server) newSiteDoor() *siteDoor {
 	protocols := &http.Protocols{}
 	protocols.SetHTTP1(true)
 	protocols.SetUnencryptedHTTP2(true) // it is decrypted already
+	http2 := &http.HTTP2Config{
+		WriteByteTimeout:              site.DefaultVisitorTimeout,
+		MaxReceiveBufferPerConnection: site.UploadWindow,
+	}
 	door.http = http.Server{
 		Handler:                      door,
 		Protocols:                    protocols,
-		HTTP2:                        &http.HTTP2Config{WriteByteTimeout: site.DefaultVisitorTimeout},
+		HTTP2:                        http2,
 		ReadHeaderTimeout:            s.config.ReadTimeout,
 		IdleTimeout:                  s.config.IdleTimeout,
 		MaxHeaderBytes:               maxSiteHead,

@@ -21,6 +21,7 @@ type siteVisit struct {
 	received *http.Request
 	instead  *answer.Response // of the origin's 404 or 410; nil: none
 	isBroken bool             // its body has not been read to its end, and never will be
+	isLast   bool             // its connection is not worth its memory
 }
 
 // readHead fills in the request as package answer has it.
@@ -141,8 +142,13 @@ func (v *siteVisit) Caller() *site.Caller { return &v.conn.caller }
 func (v *siteVisit) IsLast() bool {
 	r, server := v.received, v.door.server
 	isAmbiguous := len(r.TransferEncoding) > 0 || !r.ProtoAtLeast(1, 1)
-	return isAmbiguous || v.isBroken && r.ProtoMajor == 1 || server.leaving.Load() || server.stopping.Load()
+	isUnwanted := v.isBroken || v.isLast
+	isCrowded := server.origins.IsCrowded(v.door.open.Load())
+	return isAmbiguous || isUnwanted && r.ProtoMajor == 1 || isCrowded || server.leaving.Load() || server.stopping.Load()
 }
+
+// MakeLast implements site.Visit.
+func (v *siteVisit) MakeLast() { v.isLast = true }
 
 // AnswerMissing implements site.Visit.
 func (v *siteVisit) AnswerMissing() (status int, replaces bool) {

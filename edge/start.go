@@ -118,6 +118,7 @@ func (s *Server) prepare() error {
 		Wait:   s.config.LeaseWait,
 		Logger: s.loggerOf("leases"),
 	})
+	s.origins = s.newOrigins()
 	s.supply = s.newSupply()
 	if err := s.openReplica(); err != nil {
 		return err
@@ -127,7 +128,6 @@ func (s *Server) prepare() error {
 	}
 	s.answerer = s.newAnswerer()
 	s.missing = missing.NewTally()
-	s.origins = s.newOrigins()
 	s.sites = s.newSiteDoor()
 	s.reporter = &reporter{Replica: s.replica, server: s, bootID: rand.Uint64()}
 	s.relay = s.newRelay()
@@ -190,21 +190,22 @@ func (s *Server) openServices() (err error) {
 // openReplica puts the data on disk in force.
 func (s *Server) openReplica() (err error) {
 	s.replica, err = replica.Open(replica.Config{
-		Dir:          s.config.Dir,
-		EdgeID:       s.config.ID,
-		Upstreams:    len(s.config.Upstream),
-		Epoch:        s.lender.Epoch,
-		Table:        s.table,
-		Settings:     &s.settings,
-		Filters:      s.host,
-		Classifier:   s.classifier,
-		Clock:        &s.clock,
-		Leases:       s.leases,
-		Certificates: s.certs,
-		Identity:     s.identity,
-		Watcher:      s.supply,
-		Step:         s.installStep,
-		Logger:       s.loggerOf("replica"),
+		Dir:            s.config.Dir,
+		EdgeID:         s.config.ID,
+		Upstreams:      len(s.config.Upstream),
+		Epoch:          s.lender.Epoch,
+		Table:          s.table,
+		Settings:       &s.settings,
+		Filters:        s.host,
+		Classifier:     s.classifier,
+		Clock:          &s.clock,
+		Leases:         s.leases,
+		Certificates:   s.certs,
+		Identity:       s.identity,
+		Watcher:        s.supply,
+		Step:           s.installStep,
+		PrepareRouting: s.origins.Update,
+		Logger:         s.loggerOf("replica"),
 	})
 	return err
 }

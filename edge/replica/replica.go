@@ -46,6 +46,9 @@ type Config struct {
 	// Watcher is told of changes once they are in force; nil: nobody is.
 	Watcher Watcher
 
+	// PrepareRouting is called before a routing, which may be nil, is put in force. It must not wait; nil: nothing is.
+	PrepareRouting func(*answer.Routing)
+
 	// Step is called before filters or lists are put in force, which waits for it; nil outside of tests.
 	Step func(name string)
 

@@ -24,6 +24,9 @@ func (r *Replica) refreshRouting(changed parts) {
 	routing, err := answer.NewRouting(domains, r.config.Classifier.Catalog())
 	err = cmp.Or(err, readErr)
 	if routing != nil || err == nil { // a default domain that cannot be read must not empty the edge
+		if r.config.PrepareRouting != nil {
+			r.config.PrepareRouting(routing)
+		}
 		r.config.Settings.Routing.Store(routing)
 	}
 	err = errors.Join(r.catalogErr, err)

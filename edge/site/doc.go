@@ -12,7 +12,14 @@
 // # Where to look
 //
 // pass.go has the way of one request, and outcome.go how it ended: Proxy.report is the one place that sees every
-// outcome. origin.go connects to an origin, and fetch.go is the short way for requests without a body. signin.go keeps
-// connections that are signed in from other visitors. watchdog.go has the timeouts, and metrics.go the metrics.
-// probe.go asks an origin for the control plane.
+// outcome. watchdog.go has the timeouts, and metrics.go the metrics. probe.go asks an origin for the control plane.
+//
+// These decide where a request goes, and know nothing of how it is sent: an origin (origin.go) has pools (pool.go), of
+// which paths.go chooses one. share.go admits the request, and attempts.go chooses among the pool's servers
+// (server.go), again after a failure. health.go checks servers without visitors. The rules for the headers of answers
+// are package answer's.
+//
+// trip.go sends a request where its attempts say. endpoint.go opens a connection (connection.go), exchange.go has one
+// request and its answer on it, and idle.go keeps it for the next. signin.go keeps connections that are signed in from
+// other visitors.
 package site

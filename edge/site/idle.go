@@ -6,78 +6,103 @@ import (
 	"time"
 )
 
-// pool has the idle connections to one origin that fetch uses. The zero value is empty.
-type pool struct {
-	mu       sync.Mutex
-	idle     []*connection // the one that was used last is last
-	sweeping *time.Timer   // nil: none is set
-	isClosed bool
+// idleList has connections to one server that wait for the next request.
+type idleList struct {
+	most   int     // that it keeps
+	shares *shares // bound the idle connections of all lists
+
+	mu          sync.Mutex
+	connections []*connection // the one that was used last is last
+	sweeping    *time.Timer   // nil: none is set
+	sweepsAt    time.Time
+	isClosed    bool
 }
 
-// take returns an idle connection that the origin has not closed; nil if there is none.
-func (p *pool) take() *connection {
+// take returns a connection that the server has not closed, and is not about to; nil if there is none.
+func (l *idleList) take() *connection {
 	for {
-		c := p.pop()
-		if c == nil || c.isQuiet() {
+		c := l.pop()
+		if c == nil || time.Now().Before(c.expires) && c.isQuiet() {
 			return c
 		}
 		c.close()
 	}
 }
 
-func (p *pool) pop() *connection {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	last := len(p.idle) - 1
+func (l *idleList) pop() *connection {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	last := len(l.connections) - 1
 	if last < 0 {
 		return nil
 	}
-	c := p.idle[last]
-	p.idle = slices.Delete(p.idle, last, last+1)
+	c := l.connections[last]
+	l.connections = slices.Delete(l.connections, last, last+1)
+	l.shares.releaseIdle()
 	return c
 }
 
-// put keeps a connection for another request, or closes it.
-func (p *pool) put(c *connection) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.isClosed || len(p.idle) >= maxIdle {
+// put keeps a connection until it expires, or closes it.
+func (l *idleList) put(c *connection) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isClosed || len(l.connections) >= l.most || !l.shares.admitIdle(len(l.connections)) {
 		c.close()
 		return
 	}
-	c.idleSince = time.Now()
-	p.idle = append(p.idle, c)
-	if p.sweeping == nil {
-		p.sweeping = time.AfterFunc(idleTimeout, p.sweep)
+	l.connections = append(l.connections, c)
+	l.sweepBy(c.expires)
+}
+
+// sweepBy makes sure that there is a sweep at a time or before; mu is held.
+func (l *idleList) sweepBy(at time.Time) {
+	switch {
+	case l.sweeping == nil:
+		l.sweeping, l.sweepsAt = time.AfterFunc(time.Until(at), l.sweep), at
+	case at.Before(l.sweepsAt):
+		l.sweeping.Reset(time.Until(at))
+		l.sweepsAt = at
 	}
 }
 
-// sweep closes the connections that have been idle for too long.
-func (p *pool) sweep() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.sweeping = nil
-	old := 0
-	for old < len(p.idle) && time.Since(p.idle[old].idleSince) >= idleTimeout {
-		p.idle[old].close()
-		old++
+// sweep closes the connections that have expired.
+func (l *idleList) sweep() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.sweeping = nil
+	now := time.Now()
+	left := l.connections[:0]
+	for _, c := range l.connections {
+		if now.Before(c.expires) {
+			left = append(left, c)
+			l.sweepBy(c.expires)
+		} else {
+			c.close()
+			l.shares.releaseIdle()
+		}
 	}
-	p.idle = slices.Delete(p.idle, 0, old)
-	if len(p.idle) > 0 {
-		p.sweeping = time.AfterFunc(idleTimeout-time.Since(p.idle[0].idleSince), p.sweep)
-	}
+	clear(l.connections[len(left):])
+	l.connections = left
 }
 
-// close closes the idle connections, and those that are put back later.
-func (p *pool) close() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.isClosed = true
-	if p.sweeping != nil {
-		p.sweeping.Stop()
+// close closes the connections, and those that are put back later.
+func (l *idleList) close() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.isClosed = true
+	if l.sweeping != nil {
+		l.sweeping.Stop()
 	}
-	for _, c := range p.idle {
+	for _, c := range l.connections {
 		c.close()
+		l.shares.releaseIdle()
 	}
-	p.idle = nil
+	l.connections = nil
+}
+
+// isOpen reports whether the list still keeps connections.
+func (l *idleList) isOpen() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.isClosed
 }

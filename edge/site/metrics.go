@@ -12,6 +12,8 @@ type metrics struct {
 	seconds     *prometheus.HistogramVec
 	connections *prometheus.CounterVec
 	open        *prometheus.Desc
+	places      *prometheus.Desc
+	up          *prometheus.Desc
 }
 
 func newMetrics() *metrics {
@@ -31,6 +33,10 @@ func newMetrics() *metrics {
 		}, []string{"domain"}),
 		open: prometheus.NewDesc("suodi_edge_origin_open_requests",
 			"Requests that are with origins, including downloads and WebSockets.", nil, nil),
+		places: prometheus.NewDesc("suodi_edge_origin_open_requests_limit",
+			"Requests that may be with origins at a time, by the edge's memory and file descriptors.", nil, nil),
+		up: prometheus.NewDesc("suodi_edge_origin_server_up",
+			"1 while a server of an origin gets requests, 0 while it is left out.", []string{"domain", "path", "server"}, nil),
 	}
 }
 
@@ -52,6 +58,14 @@ func (m *metrics) of(domain string) *originMetrics {
 	}
 }
 
+// forget removes the series of a domain that is no longer a site.
+func (m *metrics) forget(domain string) {
+	labels := prometheus.Labels{"domain": domain}
+	m.requests.DeletePartialMatch(labels)
+	m.seconds.DeletePartialMatch(labels)
+	m.connections.DeletePartialMatch(labels)
+}
+
 func (m *originMetrics) count(outcome *Outcome) {
 	class := outcome.OriginStatus / 100
 	switch {
@@ -70,6 +84,8 @@ func (p *Proxy) Describe(to chan<- *prometheus.Desc) {
 	p.metrics.seconds.Describe(to)
 	p.metrics.connections.Describe(to)
 	to <- p.metrics.open
+	to <- p.metrics.places
+	to <- p.metrics.up
 }
 
 // Collect implements prometheus.Collector.
@@ -78,4 +94,12 @@ func (p *Proxy) Collect(to chan<- prometheus.Metric) {
 	p.metrics.seconds.Collect(to)
 	p.metrics.connections.Collect(to)
 	to <- prometheus.MustNewConstMetric(p.metrics.open, prometheus.GaugeValue, float64(p.open.Load()))
+	to <- prometheus.MustNewConstMetric(p.metrics.places, prometheus.GaugeValue, float64(p.shares.places.Load()))
+	for _, s := range p.knownServers() {
+		up := 0.0
+		if s.GetFailingSince() == 0 {
+			up = 1
+		}
+		to <- prometheus.MustNewConstMetric(p.metrics.up, prometheus.GaugeValue, up, s.GetDomain(), s.GetPath(), s.GetUrl())
+	}
 }

@@ -2,155 +2,111 @@ package site
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/hex"
-	"errors"
-	"fmt"
-	"net"
-	"net/http"
-	"net/netip"
 	"net/url"
-	"slices"
-	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
-	"suodi/control/lib/dial"
+	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/answer"
 )
 
 const (
-	defaultTimeout = time.Minute      // for which an origin may be silent
-	connectTimeout = 10 * time.Second // for a connection with its handshake
-	idleTimeout    = 30 * time.Second // for which a connection is kept for the next request
-	maxIdle        = 256              // connections that are kept for each origin, by pool and by transport
-	maxAnswerHead  = 64 << 10         // bytes of an answer's status line and headers
+	defaultTimeout  = time.Minute      // for which a server may be silent
+	defaultIdleTime = 30 * time.Second // for which a connection is kept for the next request
 )
 
-// errUnreachable says that there is no connection to an origin, which therefore has not seen the request.
-var errUnreachable = errors.New("cannot connect")
-
-// origin is the server behind one domain.
+// origin is the servers behind one domain, as one version of its settings has them. It is immutable.
 type origin struct {
-	site    atomic.Pointer[answer.Site] // the newest that has these settings
-	address *url.URL
-	timeout time.Duration
-	// loopMark is what the requests for this site have in CDN-Loop (RFC 8586). One that arrives with it has been here.
-	loopMark string
+	site     *answer.Site
+	pools    []*pool // sorted by path; the first is that of the whole site
+	timeout  time.Duration
+	idleTime time.Duration
+	// loopMark returns what the requests for this site have in CDN-Loop (RFC 8586). One that arrives with it has been here.
+	loopMark func() string
 
-	dial      func(ctx context.Context, network, address string) (net.Conn, error)
-	tls       *tls.Config     // nil: plain
-	invalid   error           // why the settings cannot be used
-	pool      pool            // for fetch
-	transport *http.Transport // for other requests
-
+	// These are the same in all versions.
 	metrics *originMetrics
-	trouble atomic.Pointer[trouble] // nil: the last request got an answer
-	warned  atomic.Int64            // when trouble was last logged, in Unix nanoseconds
+	held    *atomic.Int64 // its part of the shares
 }
 
-func (p *Proxy) newOrigin(site *answer.Site) *origin {
-	mark := sha256.Sum256([]byte(p.config.Cluster() + "\x00" + site.Domain))
+// newOrigin returns a site's origin, which has the servers that stay from the version before. That may be nil.
+func (p *Proxy) newOrigin(site *answer.Site, before *origin) *origin {
 	o := &origin{
-		address:  &url.URL{Scheme: "http", Host: site.Domain},
+		site:     site,
 		timeout:  cmp.Or(time.Duration(site.Origin.GetTimeoutSeconds())*time.Second, defaultTimeout),
-		loopMark: "suodi-" + hex.EncodeToString(mark[:8]),
-		dial:     dial.New(dial.Config{Allow: p.allows, Timeout: connectTimeout}).DialContext,
-		metrics:  p.metrics.of(site.Domain),
+		idleTime: cmp.Or(time.Duration(site.Origin.GetIdleSeconds())*time.Second, defaultIdleTime),
+		loopMark: sync.OnceValue(func() string {
+			mark := sha256.Sum256([]byte(p.config.Cluster() + "\x00" + site.Domain))
+			return "suodi-" + hex.EncodeToString(mark[:8])
+		}),
 	}
-	if p.config.Dial != nil {
-		o.dial = p.config.Dial
+	if before == nil {
+		before = &origin{metrics: p.metrics.of(site.Domain), held: new(atomic.Int64)}
 	}
-	o.site.Store(site)
-	o.invalid = o.readSettings(site)
-	o.transport = o.newTransport(maxIdle)
+	o.metrics, o.held = before.metrics, before.held
+	for _, settings := range feed.PoolsOf(site.Origin) {
+		o.pools = append(o.pools, p.newPool(o, settings, before.poolAt(settings.GetPath())))
+	}
+	for s := range o.servers {
+		s.pool.Store(o.poolAt(s.path))
+	}
 	return o
 }
 
-// newTransport returns a transport with connections of its own, of which it keeps some.
-func (o *origin) newTransport(idle int) *http.Transport {
-	connect := func(ctx context.Context, _, _ string) (net.Conn, error) { return o.connect(ctx) }
-	return &http.Transport{
-		DialContext:            connect,
-		DialTLSContext:         connect,
-		DisableCompression:     true,
-		MaxIdleConnsPerHost:    idle,
-		IdleConnTimeout:        idleTimeout,
-		MaxResponseHeaderBytes: maxAnswerHead,
-		ExpectContinueTimeout:  time.Second,
+// newPool returns a pool of an origin, which has the servers that stay from the version before. That may be nil.
+func (p *Proxy) newPool(o *origin, settings *feedpb.Pool, before *pool) *pool {
+	if before == nil {
+		before = &pool{poolState: &poolState{}}
 	}
+	made := &pool{origin: o, settings: settings, poolState: before.poolState}
+	urls := settings.GetUrls()
+	for _, address := range urls[:min(len(urls), maxServers)] {
+		wanted := o.endpointSettings(settings, address)
+		if made.serverWith(wanted) != nil {
+			continue
+		}
+		s := before.serverWith(wanted)
+		if s == nil {
+			s = p.newServer(settings.GetPath(), wanted)
+		}
+		made.servers = append(made.servers, s)
+	}
+	return made
 }
 
-// allows reports whether the edge's operator allows origins at an address outside the public internet.
-func (p *Proxy) allows(address netip.AddrPort) bool {
-	return slices.ContainsFunc(p.config.Private, func(network netip.Prefix) bool {
-		return network.Contains(address.Addr().Unmap())
-	})
+// endpointSettings returns those of a server in a pool. The site's name for TLS is meant for its own pool.
+func (o *origin) endpointSettings(pool *feedpb.Pool, address string) endpointSettings {
+	asked := url.URL{Host: pool.GetHost()}
+	settings := endpointSettings{url: address, tlsName: asked.Hostname(), ca: o.site.Origin.GetCa()}
+	if pool.GetPath() == "" {
+		settings.tlsName = cmp.Or(o.site.Origin.GetTlsName(), settings.tlsName)
+	} else {
+		settings.addsCA = true
+	}
+	return settings
 }
 
-// readSettings reads where the origin is, and how it is recognized.
-func (o *origin) readSettings(site *answer.Site) error {
-	address, err := url.Parse(site.Origin.GetUrl())
-	if err != nil || address.Scheme != "http" && address.Scheme != "https" || address.Host == "" {
-		return errors.New("its URL is not one of HTTP")
-	}
-	o.address = address
-	if address.Scheme == "http" {
-		return nil
-	}
-	o.tls = &tls.Config{
-		MinVersion:         tls.VersionTLS12,
-		ServerName:         strings.Trim(cmp.Or(site.Origin.GetTlsName(), address.Hostname()), "[]"),
-		ClientSessionCache: tls.NewLRUClientSessionCache(1),
-	}
-	if site.Origin.GetCa() == "" {
-		return nil
-	}
-	o.tls.RootCAs = x509.NewCertPool()
-	if !o.tls.RootCAs.AppendCertsFromPEM([]byte(site.Origin.GetCa())) {
-		return errors.New("its CA has no certificate")
+// poolAt returns the pool with exactly a path; nil if there is none.
+func (o *origin) poolAt(path string) *pool {
+	for _, candidate := range o.pools {
+		if candidate.settings.GetPath() == path {
+			return candidate
+		}
 	}
 	return nil
 }
 
-// connect opens a connection. The addresses that the origin's name has at this moment are checked, and exactly those
-// are dialled.
-func (o *origin) connect(ctx context.Context) (net.Conn, error) {
-	if o.invalid != nil {
-		return nil, fmt.Errorf("%w: %w", errUnreachable, o.invalid)
+// servers yields the servers of all pools.
+func (o *origin) servers(yield func(*server) bool) {
+	for _, pool := range o.pools {
+		for _, s := range pool.servers {
+			if !yield(s) {
+				return
+			}
+		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
-	defer cancel()
-	port := cmp.Or(o.address.Port(), o.address.Scheme)
-	conn, err := o.dial(ctx, "tcp", net.JoinHostPort(o.address.Hostname(), port))
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errUnreachable, err)
-	}
-	o.metrics.connections.Inc()
-	if o.tls == nil {
-		return conn, nil
-	}
-	secured := tls.Client(conn, o.tls)
-	if err := secured.HandshakeContext(ctx); err != nil {
-		_ = conn.Close() // the handshake's error is the reason
-		return nil, fmt.Errorf("%w: %w", errUnreachable, err)
-	}
-	return secured, nil
-}
-
-// RoundTrip sends a request over a connection that all visitors share.
-func (o *origin) RoundTrip(request *http.Request) (*http.Response, error) {
-	if isFetch(request) {
-		return o.fetch(request)
-	}
-	return o.transport.RoundTrip(request)
-}
-
-// close closes the connections that are idle, and the others when they become so.
-func (o *origin) close() {
-	o.pool.close()
-	o.transport.CloseIdleConnections()
 }

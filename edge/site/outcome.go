@@ -46,8 +46,8 @@ const (
 	Timeout     Result = "timeout"      // the origin was silent for too long
 	BadAnswer   Result = "bad_answer"   // the origin sent something else than HTTP, too many headers, or nothing
 	CutOff      Result = "cut_off"      // the origin did not send all of the body
-	Busy        Result = "busy"         // the edge has too many requests with origins
-	BadRequest  Result = "bad_request"  // the visitor's body was broken or incomplete
+	Busy        Result = "busy"         // the site has its share of the requests that the edge can hold
+	BadRequest  Result = "bad_request"  // the visitor's body was broken or incomplete, or the path unclear
 	VisitorLeft Result = "visitor_left" // or was silent for too long
 )
 
@@ -71,13 +71,13 @@ func resultOf(failure error) (result Result, status int) {
 	}
 	network, isNetwork := errors.AsType[net.Error](failure)
 	switch {
-	case errors.Is(failure, errBadBody):
+	case errors.Is(failure, errBadBody), errors.Is(failure, errUnclearPath):
 		return BadRequest, http.StatusBadRequest
 	case errors.Is(failure, errVisitorSilent):
 		return VisitorLeft, http.StatusRequestTimeout
 	case errors.Is(failure, context.Canceled):
 		return VisitorLeft, statusLeft
-	case errors.Is(failure, errBusy):
+	case errors.Is(failure, errBusy), isEdgesFault(failure):
 		return Busy, http.StatusServiceUnavailable
 	case errors.Is(failure, errOriginSilent), isNetwork && network.Timeout():
 		return Timeout, http.StatusGatewayTimeout
@@ -104,15 +104,15 @@ func (p *Proxy) report(t *transfer) {
 	switch outcome.Result {
 	case Answered:
 		if outcome.OriginStatus < http.StatusInternalServerError { // the 502 of a loop comes back as an answer
-			t.origin.noteAnswer()
+			t.pool.noteAnswer()
 		}
 	case BadRequest, VisitorLeft:
 	default:
-		p.noteTrouble(t.origin, outcome, t.failure)
+		p.noteTrouble(t)
 	}
 }
 
-// trouble is the last failure of an origin.
+// trouble is the last failure of a pool.
 type trouble struct {
 	text string
 	at   time.Time
@@ -120,38 +120,43 @@ type trouble struct {
 
 const (
 	troubleLasts = 5 * time.Minute  // if no request follows
-	warnEvery    = 10 * time.Second // for each origin
+	warnEvery    = 10 * time.Second // for each pool
 	maxReason    = 200              // characters; the errors about a malformed answer quote it
 )
 
-func (o *origin) noteAnswer() {
-	if o.trouble.Load() != nil {
-		o.trouble.Store(nil)
+func (p *pool) noteAnswer() {
+	if p.trouble.Load() != nil {
+		p.trouble.Store(nil)
 	}
+}
+
+// reasonOf returns what operators are told of a failure.
+func reasonOf(failure error) string {
+	if errors.Is(failure, dial.ErrForbidden) {
+		return "it has a private address: add its network to the edge's private-origins setting"
+	}
+	return fmt.Sprintf("%.*s", maxReason, strings.ToValidUTF8(failure.Error(), "?"))
 }
 
 // noteTrouble keeps why a request has failed, and logs it now and then.
-func (p *Proxy) noteTrouble(o *origin, outcome *Outcome, failure error) {
-	reason := fmt.Sprintf("%.*s", maxReason, strings.ToValidUTF8(failure.Error(), "?"))
-	if outcome.Result == Forbidden {
-		reason = "it has a private address: add its network to the edge's private-origins setting"
-	}
-	now := time.Now()
-	o.trouble.Store(&trouble{text: feed.OriginTrouble(outcome.Domain, reason), at: now})
-	last := o.warned.Load()
-	if now.UnixNano()-last >= int64(warnEvery) && o.warned.CompareAndSwap(last, now.UnixNano()) {
+func (p *Proxy) noteTrouble(t *transfer) {
+	domain, reason, now := t.outcome.Domain, reasonOf(t.failure), time.Now()
+	t.pool.trouble.Store(&trouble{text: feed.OriginTrouble(domain, reason), at: now})
+	last := t.pool.warned.Load()
+	if now.UnixNano()-last >= int64(warnEvery) && t.pool.warned.CompareAndSwap(last, now.UnixNano()) {
 		p.config.Logger.Warn("cannot pass a request to an origin",
-			"domain", outcome.Domain, "origin", o.address.String(), "result", outcome.Result, "error", reason)
+			"domain", domain, "origin", t.trip.lastURL, "result", t.outcome.Result, "error", reason)
 	}
 }
 
-// Trouble says what is wrong with an origin whose last request has failed; it is empty if there is none.
+// Trouble says what is wrong with a pool whose last request has failed; it is empty if there is none.
 func (p *Proxy) Trouble() string {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	for _, domain := range slices.Sorted(maps.Keys(p.origins)) {
-		if last := p.origins[domain].trouble.Load(); last != nil && time.Since(last.at) < troubleLasts {
-			return last.text
+	origins := *p.origins.Load()
+	for _, domain := range slices.Sorted(maps.Keys(origins)) {
+		for _, pool := range origins[domain].pools {
+			if last := pool.trouble.Load(); last != nil && time.Since(last.at) < troubleLasts {
+				return last.text
+			}
 		}
 	}
 	return ""

@@ -21,6 +21,8 @@ type Visit interface {
 	Caller() *Caller
 	// IsLast reports whether the visitor's connection must be closed after the answer.
 	IsLast() bool
+	// MakeLast makes it so, where a connection has one request at a time.
+	MakeLast()
 	// AnswerMissing is called when the origin has answered 404 or 410 to a passage with IfMissing. If a link replaces
 	// that answer, it is dropped, and End must send the link's.
 	AnswerMissing() (status int, replaces bool)
@@ -33,11 +35,12 @@ const streamTimeout = time.Hour
 
 // Why a request gets no answer, or not all of it, beside the errors of connections.
 var (
-	errLoop     = errors.New("it leads back to the edge")
-	errBusy     = errors.New("too many requests are with origins")
-	errReplaced = errors.New("a link replaces the answer")
-	errBadBody  = errors.New("the visitor's body is broken")
-	errCutOff   = errors.New("it cut an answer off")
+	errLoop        = errors.New("it leads back to the edge")
+	errBusy        = errors.New("it has its share of the requests that the edge can hold")
+	errUnclearPath = errors.New("servers could disagree about whose path it is")
+	errReplaced    = errors.New("a link replaces the answer")
+	errBadBody     = errors.New("the visitor's body is broken")
+	errCutOff      = errors.New("it cut an answer off")
 )
 
 // transfer is one request on its way to an origin, and the answer on its way back.
@@ -45,9 +48,10 @@ type transfer struct {
 	visit    Visit
 	passage  *answer.Passage
 	origin   *origin
+	pool     *pool
+	trip     trip
 	writer   writer
 	watchdog watchdog
-	upload   *upload // nil: the request has no body
 	began    time.Time
 	isHTTP1  bool
 	isHTTP10 bool
@@ -70,24 +74,61 @@ func (p *Proxy) Pass(w http.ResponseWriter, r *http.Request, visit Visit) {
 		isHTTP10: !r.ProtoAtLeast(1, 1),
 		outcome:  outcomeOf(passage.Site, r),
 	}
+	chosen, isClear := t.origin.poolFor(r.RequestURI)
+	t.pool = chosen
+	t.trip = trip{attempts: attempts{pool: chosen, restartWait: p.config.RestartWait}, watchdog: &t.watchdog}
 	t.writer = writer{ResponseWriter: w, transfer: t}
-	t.watchdog.start(w, cancel, t.origin.timeout, p.config.VisitorTimeout)
-	open := p.open.Add(1)
+	t.watchdog.prepare(w, cancel, t.origin.timeout, p.config.VisitorTimeout)
 	isAborted := true
 	defer func() {
-		p.open.Add(-1)
 		t.end(ctx, isAborted)
 		p.report(t)
 	}()
 	switch {
 	case t.origin.hasLooped(r.Header):
 		t.failure = errLoop
-	case p.config.MaxOpen > 0 && open > int64(p.config.MaxOpen):
-		t.failure = errBusy
+	case !isClear:
+		t.failure = errUnclearPath
 	default:
-		p.stream(t, r.WithContext(ctx))
+		p.streamWithinShare(t, r.WithContext(ctx))
 	}
 	isAborted = false
+}
+
+// streamWithinShare streams a transfer, unless its site has had its share.
+func (p *Proxy) streamWithinShare(t *transfer, r *http.Request) {
+	places := placesFor(extraMemory(r))
+	if !p.shares.admit(t.pool, places, t.began) {
+		t.failure = errBusy
+		return
+	}
+	defer p.shares.release(t.pool, places)
+	p.open.Add(1)
+	defer p.open.Add(-1)
+	defer t.trip.end()
+	p.stream(t, r)
+}
+
+// UploadWindow is how many bytes of bodies a door may take from one connection of HTTP/2 before they are read.
+const UploadWindow = 1 << 20
+
+// extraMemory returns how many bytes a request may hold for its head and its body.
+func extraMemory(r *http.Request) int64 {
+	const copies, perHeader = 3, 100 // the head is there as it was read, for package answer, and for the origin
+	head := len(r.RequestURI)
+	for name, values := range r.Header {
+		for _, value := range values {
+			head += len(name) + len(value) + perHeader
+		}
+	}
+	var body int64
+	if r.ProtoMajor > 1 {
+		body = min(r.ContentLength, UploadWindow)
+	}
+	if body < 0 { // its length is unknown
+		body = UploadWindow
+	}
+	return int64(copies*head) + body
 }
 
 // stream sends the request to the origin, and its answer to the visitor.
@@ -107,6 +148,14 @@ func (p *Proxy) stream(t *transfer, r *http.Request) {
 	proxy.ServeHTTP(&t.writer, r)
 }
 
+// RoundTrip implements http.RoundTripper.
+func (t *transfer) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := t.trip.sendAs(t.visit.Caller(), t.passage.Client, request)
+	account := &t.passage.Account
+	account.Server, account.OriginTime = t.trip.lastURL, time.Since(t.began)
+	return response, err
+}
+
 // receive looks at the head of the origin's answer before it is sent on.
 func (t *transfer) receive(response *http.Response) error {
 	status := response.StatusCode
@@ -114,7 +163,8 @@ func (t *transfer) receive(response *http.Response) error {
 	if isTunnel && response.Request.Header.Get("Upgrade") == "" || !isTunnel && status < http.StatusOK {
 		return fmt.Errorf("it answered with status %d", status)
 	}
-	t.origin.metrics.seconds.Observe(time.Since(t.began).Seconds())
+	t.origin.metrics.seconds.Observe(t.passage.Account.OriginTime.Seconds())
+	t.passage.Account.OriginStatus = status
 	t.outcome.OriginStatus = status
 	t.outcome.ContentType = response.Header.Get("Content-Type")
 	t.outcome.Status = status
@@ -124,27 +174,23 @@ func (t *transfer) receive(response *http.Response) error {
 			return errReplaced
 		}
 	}
-	addFields(response.Header, t.visit.Response().Fields)
+	t.adapt(status, response.Header)
+	t.passage.Site.DropHeaders(answer.OriginHeaders(response.Trailer))
+	if isTunnel || status == http.StatusUpgradeRequired {
+		moveWebSocketHeaders(t.writer.Header(), response.Header)
+	}
 	if isTunnel || strings.HasPrefix(t.outcome.ContentType, "text/event-stream") {
 		t.watchdog.allowOrigin(streamTimeout)
 	}
 	if !isTunnel {
-		response.Body = &originBody{ReadCloser: response.Body, transfer: t}
+		response.Body = &originBody{ReadCloser: response.Body, response: response, transfer: t}
 	}
 	return nil
 }
 
-// addFields adds the headers of the domain and its rules to an answer. They replace the origin's, except for lists
-// that the origin's pages depend on.
-func addFields(header http.Header, fields []answer.Field) {
-	for _, field := range fields {
-		switch field.Name {
-		case "Set-Cookie", "Vary", "Link":
-			header[field.Name] = append(header[field.Name], string(field.Value))
-		default:
-			header[field.Name] = []string{string(field.Value)}
-		}
-	}
+// adapt turns the headers of an answer into those that the visitor gets.
+func (t *transfer) adapt(status int, header http.Header) {
+	t.visit.Response().AdaptOriginHeaders(status, answer.OriginHeaders(header), t.pool.settings)
 }
 
 // end completes the outcome, and has the door answer if the origin has not.
@@ -162,17 +208,22 @@ func (t *transfer) end(ctx context.Context, isAborted bool) {
 		t.outcome.Status = status
 	}
 	if t.endsConnection() {
-		t.upload.abandon(t.writer.ResponseWriter)
+		t.trip.upload.abandon(t.writer.ResponseWriter)
+	}
+	t.passage.Account.Bytes = t.writer.bytes.Load()
+	if t.outcome.Result == Busy {
+		t.visit.MakeLast()
 	}
 	t.visit.End(t.outcome.Status, t.writer.isSent)
 }
 
 // endsConnection reports whether the request's body is not read to its end, and its rest could be taken for a request.
-func (t *transfer) endsConnection() bool { return t.isHTTP1 && t.upload.isUnfinished() }
+func (t *transfer) endsConnection() bool { return t.isHTTP1 && t.trip.upload.isUnfinished() }
 
 // originBody is the body of an answer.
 type originBody struct {
 	io.ReadCloser
+	response *http.Response
 	transfer *transfer
 }
 
@@ -181,7 +232,9 @@ func (b *originBody) Read(p []byte) (int, error) {
 	b.transfer.watchdog.awaitOrigin()
 	n, err := b.ReadCloser.Read(p)
 	b.transfer.watchdog.awaitVisitor()
-	if err != nil && !errors.Is(err, io.EOF) {
+	if errors.Is(err, io.EOF) {
+		b.transfer.passage.Site.DropHeaders(answer.OriginHeaders(b.response.Trailer))
+	} else if err != nil {
 		b.transfer.failure = fmt.Errorf("%w: %w", errCutOff, err)
 	}
 	return n, err

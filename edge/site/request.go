@@ -7,8 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-
-	"suodi/edge/answer"
 )
 
 const headerLoop = "Cdn-Loop"
@@ -17,15 +15,14 @@ const headerLoop = "Cdn-Loop"
 // only one connection.
 func (t *transfer) rewrite(r *httputil.ProxyRequest) {
 	out := r.Out
-	out.URL = targetAt(t.origin.address, r.In.RequestURI)
-	out.Host = t.passage.Host
+	out.URL = urlOf(r.In.RequestURI)
+	out.Host = t.pool.hostFor(t.passage)
 	out.Trailer = nil // a proxy in front checks only headers
 	if out.Body != nil {
-		t.upload = &upload{ReadCloser: out.Body, watchdog: &t.watchdog}
-		out.Body = t.upload
+		t.trip.upload = newUpload(out, &t.watchdog)
 	}
 	for name := range out.Header {
-		if answer.IsProxyHeader(name) {
+		if t.passage.Withholds(name) {
 			delete(out.Header, name)
 		}
 	}
@@ -34,28 +31,47 @@ func (t *transfer) rewrite(r *httputil.ProxyRequest) {
 		out.Header.Del("Upgrade")
 		out.Header.Del("Connection")
 	}
-	scheme := "http"
-	if t.passage.Encrypted {
-		scheme = "https"
+	if out.Header["Upgrade"] != nil {
+		moveWebSocketHeaders(out.Header, out.Header)
 	}
 	client := []string{t.passage.Client.String()}
 	out.Header["X-Forwarded-For"] = client
 	out.Header["X-Real-Ip"] = client
 	out.Header["X-Forwarded-Host"] = []string{t.passage.Host}
-	out.Header["X-Forwarded-Proto"] = []string{scheme}
-	out.Header[headerLoop] = append(slices.Clip(r.In.Header[headerLoop]), t.origin.loopMark)
+	out.Header["X-Forwarded-Proto"] = []string{t.passage.Scheme()}
+	out.Header[headerLoop] = append(slices.Clip(r.In.Header[headerLoop]), t.origin.loopMark())
+}
+
+// webSocketHeaders have the spelling of RFC 6455, which is the only one that some servers and clients know, by their
+// canonical names.
+var webSocketHeaders = map[string]string{
+	"Sec-Websocket-Accept":     "Sec-WebSocket-Accept",
+	"Sec-Websocket-Extensions": "Sec-WebSocket-Extensions",
+	"Sec-Websocket-Key":        "Sec-WebSocket-Key",
+	"Sec-Websocket-Protocol":   "Sec-WebSocket-Protocol",
+	"Sec-Websocket-Version":    "Sec-WebSocket-Version",
+}
+
+// moveWebSocketHeaders moves them to a header that net/http writes as it is, and gives them that spelling.
+func moveWebSocketHeaders(to, from http.Header) {
+	for canonical, spelled := range webSocketHeaders {
+		if values := from[canonical]; values != nil {
+			delete(from, canonical)
+			to[spelled] = values
+		}
+	}
 }
 
 // hasLooped reports whether a request has been passed for this site before.
 func (o *origin) hasLooped(header http.Header) bool {
-	hasMark := func(marks string) bool { return strings.Contains(marks, o.loopMark) }
+	hasMark := func(marks string) bool { return strings.Contains(marks, o.loopMark()) }
 	return slices.ContainsFunc(header[headerLoop], hasMark)
 }
 
-// targetAt returns the URL at an origin that net/http writes as the request target that the visitor sent.
-func targetAt(origin *url.URL, target string) *url.URL {
+// urlOf returns the URL that net/http writes as the request target that the visitor sent.
+func urlOf(target string) *url.URL {
 	path, query, hasQuery := strings.Cut(withoutHost(target), "?")
-	at := &url.URL{Scheme: origin.Scheme, Host: origin.Host, RawQuery: escape(query, isSpace), ForceQuery: hasQuery}
+	at := &url.URL{RawQuery: escape(query, isSpace), ForceQuery: hasQuery}
 	if !strings.HasPrefix(path, "//") {
 		at.Opaque = escape(path, isSpace)
 		return at

@@ -17,6 +17,23 @@ var signInSchemes = []string{"ntlm", "negotiate", "nego2", "kerberos"}
 // maxSignedIn is how many idle connections are kept for one visitor at one origin; HTTP/2 may need several.
 const maxSignedIn = 6
 
+// privateConnections are those of one visitor. They keep the visitor with their server.
+type privateConnections struct {
+	server *server
+	idle   idleList
+}
+
+func newPrivateConnections(s *server) *privateConnections {
+	return &privateConnections{server: s, idle: idleList{most: maxSignedIn, shares: s.idle.shares}}
+}
+
+// close closes the connections, those in use when their answers end. They may be nil.
+func (p *privateConnections) close() {
+	if p != nil {
+		p.idle.close()
+	}
+}
+
 // Caller is one visitor's connection to the edge, and owns the connections to origins that were signed in over it. The
 // zero value has none. It is safe for concurrent use.
 type Caller struct {
@@ -24,14 +41,14 @@ type Caller struct {
 	// to an origin is then kept only from the origin's challenge to the visitor's response.
 	IsShared bool
 
-	mu         sync.Mutex
-	transports map[signIn]*http.Transport
-	isClosed   bool
+	mu       sync.Mutex
+	signedIn map[signIn]*privateConnections
+	isClosed bool
 }
 
 // signIn says who has signed in where.
 type signIn struct {
-	origin *origin
+	pool   *poolState
 	client netip.Addr
 }
 
@@ -61,36 +78,32 @@ func isChallenge(response *http.Response) bool {
 		slices.ContainsFunc(response.Header["Www-Authenticate"], hasToken)
 }
 
-// RoundTrip implements http.RoundTripper.
-func (t *transfer) RoundTrip(request *http.Request) (*http.Response, error) {
-	caller, who, isSigningIn := t.visit.Caller(), signIn{t.origin, t.passage.Client}, signsIn(request)
-	if caller.IsShared && !isSigningIn {
-		return t.origin.RoundTrip(request)
+// sendAs sends the request of the trip over the connections that its visitor may use.
+func (t *trip) sendAs(caller *Caller, client netip.Addr, request *http.Request) (*http.Response, error) {
+	who, isSigningIn := signIn{t.pool.poolState, client}, signsIn(request)
+	if isSigningIn || !caller.IsShared {
+		t.private = caller.take(who)
 	}
-	private := caller.take(who)
-	if private == nil && !isSigningIn {
-		return t.origin.RoundTrip(request)
-	}
-	if private == nil {
-		private = t.origin.newTransport(maxSignedIn)
-	}
-	response, err := private.RoundTrip(request)
-	if caller.IsShared && (err != nil || !isChallenge(response)) {
-		private.CloseIdleConnections() // also this one, once its answer is read
-	} else {
-		caller.keep(who, private)
+	t.isPrivate = isSigningIn || t.private != nil
+	response, err := t.send(request)
+	switch {
+	case t.private == nil:
+	case caller.IsShared && (err != nil || !isChallenge(response)):
+		t.private.close()
+	default:
+		caller.keep(who, t.private)
 	}
 	return response, err
 }
 
 // take returns the connections of a visitor who has begun to sign in; nil if there are none. On a shared connection
 // only one request gets them.
-func (c *Caller) take(who signIn) *http.Transport {
+func (c *Caller) take(who signIn) *privateConnections {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	private := c.transports[who]
+	private := c.signedIn[who]
 	if c.IsShared {
-		delete(c.transports, who)
+		delete(c.signedIn, who)
 	}
 	return private
 }
@@ -99,25 +112,23 @@ func (c *Caller) take(who signIn) *http.Transport {
 const maxSignIns = 64
 
 // keep keeps connections for a visitor's next request.
-func (c *Caller) keep(who signIn, private *http.Transport) {
+func (c *Caller) keep(who signIn, private *privateConnections) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before := c.transports[who]
-	if before == private {
+	before := c.signedIn[who]
+	if before == private || !private.idle.isOpen() {
 		return
 	}
-	if before != nil {
-		before.CloseIdleConnections()
-	}
+	before.close()
 	if c.isClosed {
-		private.CloseIdleConnections()
+		private.close()
 		return
 	}
-	if c.transports == nil || len(c.transports) >= maxSignIns {
+	if c.signedIn == nil || len(c.signedIn) >= maxSignIns {
 		c.forgetAll()
-		c.transports = map[signIn]*http.Transport{}
+		c.signedIn = map[signIn]*privateConnections{}
 	}
-	c.transports[who] = private
+	c.signedIn[who] = private
 }
 
 // Close closes the connections to origins, those in use when their answers end.
@@ -129,8 +140,8 @@ func (c *Caller) Close() {
 }
 
 func (c *Caller) forgetAll() {
-	for _, private := range c.transports {
-		private.CloseIdleConnections()
+	for _, private := range c.signedIn {
+		private.close()
 	}
-	c.transports = nil
+	c.signedIn = nil
 }

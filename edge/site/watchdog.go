@@ -22,22 +22,44 @@ type watchdog struct {
 	visitorTimeout time.Duration
 
 	mu            sync.Mutex
-	timer         *time.Timer
+	timer         *time.Timer // nil until there is a connection: connecting has a timeout of its own
+	attempt       *connection // on which the head of an answer is awaited; else nil
 	originTimeout time.Duration
 	verdict       error    // if the time runs out
 	tunnel        net.Conn // the visitor's connection once net/http has let go of it; else nil
 	isStopped     bool     // net/http's writer must not be used any more
 }
 
-// start begins to wait for the origin.
-func (w *watchdog) start(to http.ResponseWriter, cancel context.CancelCauseFunc, origin, visitor time.Duration) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+// prepare says what is watched, and for how long each side may be silent.
+func (w *watchdog) prepare(to http.ResponseWriter, cancel context.CancelCauseFunc, origin, visitor time.Duration) {
 	w.cancel = cancel
 	w.visitor = http.NewResponseController(to)
 	w.originTimeout, w.visitorTimeout = origin, visitor
-	w.verdict = errOriginSilent
-	w.timer = time.AfterFunc(origin, w.expire)
+}
+
+// awaitHead begins to wait for an answer on a connection. If the server stays silent, only that is closed, so that
+// another can be tried. The watchdog may be nil.
+func (w *watchdog) awaitHead(attempt *connection) {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.attempt = attempt
+	w.await(w.originTimeout, errOriginSilent)
+}
+
+// endAttempt ends what awaitHead has begun. Without an answer, nothing is awaited. The watchdog may be nil.
+func (w *watchdog) endAttempt(isAnswered bool) {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.attempt = nil
+	if !isAnswered {
+		w.timer.Stop()
+	}
 }
 
 // awaitOrigin notes progress, after which it is the origin's turn.
@@ -64,8 +86,12 @@ func (w *watchdog) allowOrigin(timeout time.Duration) {
 
 // await restarts the timer; mu is held.
 func (w *watchdog) await(timeout time.Duration, verdict error) {
-	if !w.isStopped {
-		w.verdict = verdict
+	w.verdict = verdict
+	switch {
+	case w.isStopped:
+	case w.timer == nil:
+		w.timer = time.AfterFunc(timeout, w.expire)
+	default:
 		w.timer.Reset(timeout)
 	}
 }
@@ -85,6 +111,10 @@ func (w *watchdog) expire() {
 	if w.isStopped {
 		return
 	}
+	if w.attempt != nil && errors.Is(w.verdict, errOriginSilent) {
+		w.attempt.abort(w.verdict)
+		return
+	}
 	w.cancel(w.verdict)
 	past := time.Unix(1, 0)
 	switch {
@@ -101,7 +131,9 @@ func (w *watchdog) stop() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.isStopped = true
-	w.timer.Stop()
+	if w.timer != nil {
+		w.timer.Stop()
+	}
 	if w.tunnel == nil {
 		_ = w.visitor.SetWriteDeadline(time.Now().Add(w.visitorTimeout)) // if it fails, so does writing
 	}

@@ -5,13 +5,15 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"sync/atomic"
 )
 
 // writer sends an origin's answer to the visitor.
 type writer struct {
 	http.ResponseWriter
 	transfer *transfer
-	isSent   bool // the final status has been written
+	isSent   bool         // the final status has been written
+	bytes    atomic.Int64 // of the body; a WebSocket is written by another goroutine
 }
 
 // Unwrap lets an http.ResponseController flush.
@@ -22,7 +24,9 @@ func (w *writer) WriteHeader(status int) {
 	if status < http.StatusOK && w.transfer.isHTTP10 { // it would take that for the answer
 		return
 	}
-	if status >= http.StatusOK {
+	if status < http.StatusOK {
+		w.transfer.adapt(status, w.Header())
+	} else {
 		w.isSent = true
 		header := w.Header()
 		if header["Content-Type"] == nil {
@@ -35,6 +39,13 @@ func (w *writer) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 }
 
+// Write implements io.Writer.
+func (w *writer) Write(p []byte) (int, error) {
+	n, err := w.ResponseWriter.Write(p)
+	w.bytes.Add(int64(n))
+	return n, err
+}
+
 // Hijack returns the visitor's connection for a WebSocket.
 func (w *writer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffered, err := http.NewResponseController(w.ResponseWriter).Hijack()
@@ -44,7 +55,7 @@ func (w *writer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	w.isSent = true
 	watchdog := &w.transfer.watchdog
 	watchdog.watchTunnel(conn)
-	return &tunnel{Conn: conn, reader: buffered.Reader, watchdog: watchdog}, buffered, nil
+	return &tunnel{Conn: conn, reader: buffered.Reader, watchdog: watchdog, bytes: &w.bytes}, buffered, nil
 }
 
 // tunnel is the visitor's end of a WebSocket. Bytes in either direction show that it is alive.
@@ -52,6 +63,7 @@ type tunnel struct {
 	net.Conn
 	reader   *bufio.Reader // may have read ahead
 	watchdog *watchdog
+	bytes    *atomic.Int64 // that were written
 }
 
 // Read implements net.Conn.
@@ -67,7 +79,9 @@ func (t *tunnel) Read(p []byte) (int, error) {
 func (t *tunnel) Write(p []byte) (int, error) {
 	t.watchdog.awaitVisitor()
 	defer t.watchdog.awaitOrigin()
-	return t.Conn.Write(p)
+	n, err := t.Conn.Write(p)
+	t.bytes.Add(int64(n))
+	return n, err
 }
 
 // CloseWrite tells the visitor that the origin has ended its side. The visitor then has little time to end the other.
