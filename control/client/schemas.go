@@ -1075,6 +1075,11 @@ type Domain struct {
 	Default bool `json:"default,omitempty"`
 	// Status code of links created without one: 301, 302 (default), 307 or 308.
 	DefaultStatus int `json:"default_status,omitempty"`
+	// Headers of the origin's answers that visitors do not get, such as X-Powered-By.
+	DropHeaders []string `json:"drop_headers,omitempty"`
+	// HTML of at most 64 KiB that visitors get when no server answers (502 to 504), and
+	// during maintenance; default: the edge's own page.
+	ErrorPage string `json:"error_page,omitempty"`
 	// Filters that run on the domain's visits after the chain, in this order. A secret
 	// parameter sent as *** keeps its value.
 	Filters []link.Binding `json:"filters,omitempty"`
@@ -1092,27 +1097,50 @@ type Domain struct {
 	// Headers for all answers of the domain, by name, such as Strict-Transport-Security.
 	// Those that frame a message, such as Content-Length, are rejected.
 	Headers map[string]string `json:"headers,omitempty"`
+	// Whether visits over HTTP are redirected to HTTPS, whoever made the certificate.
+	HttpsOnly bool `json:"https_only,omitempty"`
 	// Colour of the logo on the domain's pages, such as #1f6feb.
 	LogoColor string `json:"logo_color,omitempty"`
 	// Host, in lower case, without a port.
 	Name string `json:"name"`
 	// Where visitors to unknown slugs are redirected; default: they get a not-found page.
 	NotFoundURL string `json:"not_found_url,omitempty"`
-	// The site's own server, such as http://10.0.0.5:8080. It gets every request that no
-	// link or rule answers. Edges reach private addresses only in the networks of their
-	// setting private-origins. Removing it also removes the settings that need it.
+	// The site's own server, such as http://10.0.0.5:8080, or the first of origins. It gets
+	// every request that no link or rule answers. Edges reach private addresses only in the
+	// networks of their setting private-origins. Removing it also removes the settings that
+	// need it.
 	Origin string `json:"origin,omitempty"`
 	// Certificates in PEM, one of which must have signed the origin's; default: the
 	// authorities that the edge's system trusts.
 	OriginCa string `json:"origin_ca,omitempty"`
+	// Path at which edges ask the servers in origins whether they work, such as /healthz;
+	// default: only visitors' requests tell.
+	OriginHealth string `json:"origin_health,omitempty"`
+	// Host header for the servers in origins; default: the visitor's.
+	OriginHost string `json:"origin_host,omitempty"`
+	// How long a connection to a server is kept for the next request at most, from 1 to
+	// 3600; default: 30, or less if the server says so.
+	OriginIdleSeconds int `json:"origin_idle_seconds,omitempty"`
 	// Name that the origin's certificate must have, and that edges ask it for; default: the
 	// host of origin.
 	OriginName string `json:"origin_name,omitempty"`
+	// Paths with servers of their own, 31 at most. The longest that matches whole segments
+	// of a request's path gets it.
+	OriginPaths []OriginPath `json:"origin_paths,omitempty"`
 	// How long the origin may be silent before visitors get a 504, from 1 to 3600; default:
 	// 60.
 	OriginTimeoutSeconds int `json:"origin_timeout_seconds,omitempty"`
+	// All servers of the site. A request goes to the working one with the fewest open.
+	// Changing only origin replaces the first of them. A PUT that leaves this field out
+	// keeps it; so it does with origin_paths, origin_host, origin_health,
+	// origin_idle_seconds, drop_headers, error_page, https_only and redirect_to.
+	Origins []string `json:"origins,omitempty"`
 	// Name shown on the domain's pages, such as your company's.
 	PageName string `json:"page_name,omitempty"`
+	// A scheme and a host, such as https://example.com, to which every path of this domain
+	// is redirected for good, with its query. The domain's own links and rules are then not
+	// used.
+	RedirectTo string `json:"redirect_to,omitempty"`
 	// Slugs that new links cannot have, such as admin. Paths below them are reserved too,
 	// and case does not matter. Existing links are kept.
 	ReservedSlugs []string `json:"reserved_slugs,omitempty"`
@@ -1159,6 +1187,11 @@ type DomainFields struct {
 	Default *bool `json:"default,omitempty"`
 	// Status code of links created without one: 301, 302 (default), 307 or 308.
 	DefaultStatus *int `json:"default_status,omitempty"`
+	// Headers of the origin's answers that visitors do not get, such as X-Powered-By.
+	DropHeaders []string `json:"drop_headers,omitempty"`
+	// HTML of at most 64 KiB that visitors get when no server answers (502 to 504), and
+	// during maintenance; default: the edge's own page.
+	ErrorPage *string `json:"error_page,omitempty"`
 	// Filters that run on the domain's visits after the chain, in this order. A secret
 	// parameter sent as *** keeps its value.
 	Filters []link.Binding `json:"filters,omitempty"`
@@ -1176,25 +1209,48 @@ type DomainFields struct {
 	// Headers for all answers of the domain, by name, such as Strict-Transport-Security.
 	// Those that frame a message, such as Content-Length, are rejected.
 	Headers map[string]string `json:"headers,omitempty"`
+	// Whether visits over HTTP are redirected to HTTPS, whoever made the certificate.
+	HttpsOnly *bool `json:"https_only,omitempty"`
 	// Colour of the logo on the domain's pages, such as #1f6feb.
 	LogoColor *string `json:"logo_color,omitempty"`
 	// Where visitors to unknown slugs are redirected; default: they get a not-found page.
 	NotFoundURL *string `json:"not_found_url,omitempty"`
-	// The site's own server, such as http://10.0.0.5:8080. It gets every request that no
-	// link or rule answers. Edges reach private addresses only in the networks of their
-	// setting private-origins. Removing it also removes the settings that need it.
+	// The site's own server, such as http://10.0.0.5:8080, or the first of origins. It gets
+	// every request that no link or rule answers. Edges reach private addresses only in the
+	// networks of their setting private-origins. Removing it also removes the settings that
+	// need it.
 	Origin *string `json:"origin,omitempty"`
 	// Certificates in PEM, one of which must have signed the origin's; default: the
 	// authorities that the edge's system trusts.
 	OriginCa *string `json:"origin_ca,omitempty"`
+	// Path at which edges ask the servers in origins whether they work, such as /healthz;
+	// default: only visitors' requests tell.
+	OriginHealth *string `json:"origin_health,omitempty"`
+	// Host header for the servers in origins; default: the visitor's.
+	OriginHost *string `json:"origin_host,omitempty"`
+	// How long a connection to a server is kept for the next request at most, from 1 to
+	// 3600; default: 30, or less if the server says so.
+	OriginIdleSeconds *int `json:"origin_idle_seconds,omitempty"`
 	// Name that the origin's certificate must have, and that edges ask it for; default: the
 	// host of origin.
 	OriginName *string `json:"origin_name,omitempty"`
+	// Paths with servers of their own, 31 at most. The longest that matches whole segments
+	// of a request's path gets it.
+	OriginPaths []OriginPath `json:"origin_paths,omitempty"`
 	// How long the origin may be silent before visitors get a 504, from 1 to 3600; default:
 	// 60.
 	OriginTimeoutSeconds *int `json:"origin_timeout_seconds,omitempty"`
+	// All servers of the site. A request goes to the working one with the fewest open.
+	// Changing only origin replaces the first of them. A PUT that leaves this field out
+	// keeps it; so it does with origin_paths, origin_host, origin_health,
+	// origin_idle_seconds, drop_headers, error_page, https_only and redirect_to.
+	Origins []string `json:"origins,omitempty"`
 	// Name shown on the domain's pages, such as your company's.
 	PageName *string `json:"page_name,omitempty"`
+	// A scheme and a host, such as https://example.com, to which every path of this domain
+	// is redirected for good, with its query. The domain's own links and rules are then not
+	// used.
+	RedirectTo *string `json:"redirect_to,omitempty"`
 	// Slugs that new links cannot have, such as admin. Paths below them are reserved too,
 	// and case does not matter. Existing links are kept.
 	ReservedSlugs []string `json:"reserved_slugs,omitempty"`
@@ -1240,6 +1296,11 @@ type DomainPatch struct {
 	Default Patch[bool] `json:"default,omitzero"`
 	// Status code of links created without one: 301, 302 (default), 307 or 308.
 	DefaultStatus Patch[int] `json:"default_status,omitzero"`
+	// Headers of the origin's answers that visitors do not get, such as X-Powered-By.
+	DropHeaders Patch[[]string] `json:"drop_headers,omitzero"`
+	// HTML of at most 64 KiB that visitors get when no server answers (502 to 504), and
+	// during maintenance; default: the edge's own page.
+	ErrorPage Patch[string] `json:"error_page,omitzero"`
 	// Filters that run on the domain's visits after the chain, in this order. A secret
 	// parameter sent as *** keeps its value.
 	Filters Patch[[]link.Binding] `json:"filters,omitzero"`
@@ -1257,25 +1318,48 @@ type DomainPatch struct {
 	// Headers for all answers of the domain, by name, such as Strict-Transport-Security.
 	// Those that frame a message, such as Content-Length, are rejected.
 	Headers Patch[map[string]string] `json:"headers,omitzero"`
+	// Whether visits over HTTP are redirected to HTTPS, whoever made the certificate.
+	HttpsOnly Patch[bool] `json:"https_only,omitzero"`
 	// Colour of the logo on the domain's pages, such as #1f6feb.
 	LogoColor Patch[string] `json:"logo_color,omitzero"`
 	// Where visitors to unknown slugs are redirected; default: they get a not-found page.
 	NotFoundURL Patch[string] `json:"not_found_url,omitzero"`
-	// The site's own server, such as http://10.0.0.5:8080. It gets every request that no
-	// link or rule answers. Edges reach private addresses only in the networks of their
-	// setting private-origins. Removing it also removes the settings that need it.
+	// The site's own server, such as http://10.0.0.5:8080, or the first of origins. It gets
+	// every request that no link or rule answers. Edges reach private addresses only in the
+	// networks of their setting private-origins. Removing it also removes the settings that
+	// need it.
 	Origin Patch[string] `json:"origin,omitzero"`
 	// Certificates in PEM, one of which must have signed the origin's; default: the
 	// authorities that the edge's system trusts.
 	OriginCa Patch[string] `json:"origin_ca,omitzero"`
+	// Path at which edges ask the servers in origins whether they work, such as /healthz;
+	// default: only visitors' requests tell.
+	OriginHealth Patch[string] `json:"origin_health,omitzero"`
+	// Host header for the servers in origins; default: the visitor's.
+	OriginHost Patch[string] `json:"origin_host,omitzero"`
+	// How long a connection to a server is kept for the next request at most, from 1 to
+	// 3600; default: 30, or less if the server says so.
+	OriginIdleSeconds Patch[int] `json:"origin_idle_seconds,omitzero"`
 	// Name that the origin's certificate must have, and that edges ask it for; default: the
 	// host of origin.
 	OriginName Patch[string] `json:"origin_name,omitzero"`
+	// Paths with servers of their own, 31 at most. The longest that matches whole segments
+	// of a request's path gets it.
+	OriginPaths Patch[[]OriginPath] `json:"origin_paths,omitzero"`
 	// How long the origin may be silent before visitors get a 504, from 1 to 3600; default:
 	// 60.
 	OriginTimeoutSeconds Patch[int] `json:"origin_timeout_seconds,omitzero"`
+	// All servers of the site. A request goes to the working one with the fewest open.
+	// Changing only origin replaces the first of them. A PUT that leaves this field out
+	// keeps it; so it does with origin_paths, origin_host, origin_health,
+	// origin_idle_seconds, drop_headers, error_page, https_only and redirect_to.
+	Origins Patch[[]string] `json:"origins,omitzero"`
 	// Name shown on the domain's pages, such as your company's.
 	PageName Patch[string] `json:"page_name,omitzero"`
+	// A scheme and a host, such as https://example.com, to which every path of this domain
+	// is redirected for good, with its query. The domain's own links and rules are then not
+	// used.
+	RedirectTo Patch[string] `json:"redirect_to,omitzero"`
 	// Slugs that new links cannot have, such as admin. Paths below them are reserved too,
 	// and case does not matter. Existing links are kept.
 	ReservedSlugs Patch[[]string] `json:"reserved_slugs,omitzero"`
@@ -1301,7 +1385,8 @@ type Edge struct {
 	// Whether another edge has the same id. Change the id of one of them, unless one is
 	// about to replace the other.
 	Duplicate bool `json:"duplicate"`
-	// How many of these visits it could not serve because of its own errors.
+	// How many of these visits it could not serve because of its own errors, or that got a
+	// status of 500 or more in place of an origin's page.
 	Errors          int     `json:"errors"`
 	ErrorsPerSecond float64 `json:"errors_per_second"`
 	// The filters that are active on it.
@@ -1319,6 +1404,8 @@ type Edge struct {
 	LastError string `json:"last_error,omitempty"`
 	// The control node that it follows, directly or through relays.
 	Node string `json:"node"`
+	// The servers of sites as this edge finds them, failing ones first; 256 at most.
+	OriginServers []OriginServer `json:"origin_servers,omitempty"`
 	// 99th percentile of its recent response times for redirects, in milliseconds, not
 	// including the network; 0: there were no redirects.
 	RedirectMS float64 `json:"redirect_ms"`
@@ -3566,6 +3653,28 @@ type OrderImport struct {
 type OrderImportsResult struct {
 	// Newest first.
 	Imports []OrderImport `json:"imports"`
+}
+
+type OriginPath struct {
+	// Path at which edges ask them whether they work.
+	Health string `json:"health,omitempty"`
+	// Host header for them; default: the visitor's.
+	Host string `json:"host,omitempty"`
+	// Its servers.
+	Origins []string `json:"origins"`
+	// Such as /blog, which includes everything below it. The servers get the whole path.
+	Path string `json:"path"`
+}
+
+type OriginServer struct {
+	Domain string `json:"domain"`
+	// Since when it is left out; absent: it gets requests.
+	FailingSince *time.Time `json:"failing_since,omitempty"`
+	// Why it is left out.
+	Failure string `json:"failure,omitempty"`
+	// The path whose requests it gets; absent: those of the whole site.
+	Path string `json:"path,omitempty"`
+	URL  string `json:"url"`
 }
 
 type Owed struct {

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"suodi/control/protocol/feed"
 	"suodi/control/protocol/link"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -99,6 +100,7 @@ const (
 
 	followedVersion = 9 // rights hold for the links that one overrides or leads to; imported rules name their domain
 	DigestVersion   = 9 // a sum of all writes is stored, by which nodes compare their states
+	poolsVersion    = 9 // sites have pools of servers and error pages; domains may be for HTTPS only, or lead to another
 )
 
 var clusterVersionKey = key(prefixCluster, []byte{'l'})
@@ -282,6 +284,8 @@ func importVersion(op *statepb.Operation) uint32 {
 
 func domainVersion(op *statepb.Operation) uint32 {
 	switch d := op.GetPutDomain().GetDomain(); {
+	case feed.NeedsPools(d):
+		return poolsVersion
 	case d.GetOrigin() != nil || len(d.GetHeaders()) > 0:
 		return originVersion
 	case d.GetGuestUrl() != "":

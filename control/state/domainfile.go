@@ -82,7 +82,7 @@ func feedDomain(r raftstore.Reader, d *statepb.Domain) ([]byte, error) {
 		TimeZone: d.GetTimeZone(), Filters: d.GetFilters(),
 		RootUrl: d.GetRootUrl(), FoldCase: d.GetFoldCase(), Prefixes: below > 0, PageName: d.GetPageName(), LogoColor: d.GetLogoColor(),
 		FooterText: d.GetFooterText(), FooterUrl: d.GetFooterUrl(), RobotsTxt: d.GetRobotsTxt(), GuestUrl: d.GetGuestUrl(),
-		Origin: d.GetOrigin(), Headers: d.GetHeaders(),
+		Origin: d.GetOrigin(), Headers: d.GetHeaders(), HttpsOnly: d.GetHttpsOnly(), RedirectTo: d.GetRedirectTo(),
 	}
 	published.AddressForms, err = domainForms(r, d.GetName())
 	if err != nil {

@@ -248,6 +248,7 @@ func (r *reports) note(name string, poll *workerpb.Poll, changes *workerpb.Chang
 		HandedOn: before.GetHandedOn() + poll.GetHandedOn(),
 		AskedAt:  changes.GetTime(),
 		Revision: changes.GetRevision(),
+		Level:    poll.GetLevel(),
 	}
 }
 

@@ -174,6 +174,16 @@ var fields = func() map[string]label {
 		"packages":           {"Android packages", "安卓包名"},
 
 		"origin_timeout_seconds": {"Seconds to wait for the origin", "等待源站的秒数"},
+		"origin_idle_seconds":    {"Seconds to keep an idle connection", "空闲连接保留的秒数"},
+		"origins":                {"Servers", "源站服务器"},
+		"origin_paths":           {"Paths with their own servers", "有单独服务器的路径"},
+		"origin_host":            {"Host for the origin", "发给源站的 Host"},
+		"origin_health":          {"Health path", "健康检查路径"},
+		"health":                 {"Health path", "健康检查路径"},
+		"drop_headers":           {"Headers to drop", "要去掉的响应头"},
+		"error_page":             {"Error page", "错误页"},
+		"https_only":             {"HTTPS only", "只用 HTTPS"},
+		"redirect_to":            {"Redirect everything to", "整个域名跳转到"},
 	}
 	for _, f := range link.Fields {
 		if f.Chinese != "" {

@@ -1,10 +1,12 @@
 package clusters
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -81,15 +83,15 @@ func statusCommand(c *command.Line) *cobra.Command {
 		Use: "status", Short: "Show the control nodes and any problems", Args: usage.Args(), ValidArgsFunction: cobra.NoFileCompletions,
 		Long: `Show the control nodes, and everything that needs attention. The command fails if there is
 no leader, or a control node is broken: it does not respond, its disk is full, slow or hangs,
-its state differs from the others', or its clock is wrong. With --json, it succeeds whenever it
-gets an answer.`,
+its state differs from the others', or its clock is wrong. It also fails while an edge finds a
+server of a site failing. With --json, it succeeds whenever it gets an answer.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			status, got, err := command.Get(cmd.Context(), c, (*client.Client).GetCluster)
 			if err := printCluster(c)(status, got, err); err != nil || c.JSON {
 				return err
 			}
-			printEdgeProblems(cmd.Context(), c)
-			return checkNodes(status)
+			edges := printEdgeProblems(cmd.Context(), c)
+			return cmp.Or(checkNodes(status), checkOrigins(edges))
 		},
 	}
 }
@@ -97,8 +99,8 @@ gets an answer.`,
 // fleetTimeout is how long the status waits for the list of edges, which a node without a leader may not have.
 const fleetTimeout = 5 * time.Second
 
-// printEdgeProblems prints what is wrong with the edges.
-func printEdgeProblems(ctx context.Context, c *command.Line) {
+// printEdgeProblems prints what is wrong with the edges. The fleet that it returns is empty if it is unknown.
+func printEdgeProblems(ctx context.Context, c *command.Line) *client.Fleet {
 	ctx, cancel := context.WithTimeout(ctx, fleetTimeout)
 	defer cancel()
 	edges, _, err := command.Get(ctx, c, (*client.Client).ListFleet)
@@ -107,9 +109,25 @@ func printEdgeProblems(ctx context.Context, c *command.Line) {
 		for _, f := range fleet.Problems(edges) {
 			c.Say("attention: %s: %s; %s", f.Where, output.Printable(f.What), f.Mend)
 		}
+		return edges
 	case !errors.Is(err, client.ErrForbidden): // a token for backups may not see them
 		c.Say("attention: the edges were not checked: %s", output.Printable(err.Error()))
 	}
+	return &client.Fleet{}
+}
+
+// checkOrigins returns an error that names the sites with failing servers.
+func checkOrigins(edges *client.Fleet) error {
+	var sites []string
+	for _, server := range fleet.OriginServers(edges) {
+		if server.IsFailing() {
+			sites = append(sites, server.Site)
+		}
+	}
+	if len(sites) == 0 {
+		return nil
+	}
+	return fmt.Errorf("origins of %s need attention", output.Printable(strings.Join(slices.Compact(sites), ", ")))
 }
 
 // checkNodes returns an error that names the broken nodes, or says that there is no leader.

@@ -127,8 +127,8 @@ var domainTexts = []struct{ flag, field, usage string }{
 	{"base-url", "base_url", "`URL` that short links on the domain start with; empty: https:// and the domain"},
 	{"root-url", "root_url", "`URL` that visitors to the bare domain are redirected to; empty: they see a page"},
 	{"not-found-url", "not_found_url", "`URL` that visitors to unknown links are redirected to; empty: they see a page"},
-	{"origin", "origin", "`URL` of the site's server, which gets every request that no link or rule answers; empty: none"},
 	{"origin-name", "origin_name", "`name` that the origin's certificate must have; empty: the host of --origin"},
+	{"redirect-to", "redirect_to", "`URL` of a host to which every path of the domain is redirected; empty: none"},
 	{"page-name", "page_name", "`name` shown on the domain's pages"},
 	{"logo-color", "logo_color", "`colour` of the logo on the domain's pages, such as '#1f6feb'"},
 	{"footer", "footer_text", "`text` at the bottom of every page, such as an ICP licence number"},
@@ -149,7 +149,10 @@ func setCommand(c *command.Line) *cobra.Command {
 		Example: `  suodi domain set go.example.com --page-name Example --footer 'ICP备12345678号' --footer-url https://beian.miit.gov.cn/
   suodi domain set go.example.com --fold-case --slug-length 6 --reserve admin,login --time-zone Asia/Shanghai
   suodi domain set go.example.com --robots-txt robots.txt
-  suodi domain set shop.example.com --origin http://10.0.0.5:8080 --header 'X-Frame-Options: DENY'`,
+  suodi domain set shop.example.com --origin http://10.0.0.5:8080 --header 'X-Frame-Options: DENY'
+  suodi domain set shop.example.com --origin http://10.0.0.5:8080 --origin http://10.0.0.6:8080 --https-only
+  suodi domain set shop.example.com --origin-for /blog=http://10.0.0.7:2368
+  suodi domain set www.shop.example.com --redirect-to https://shop.example.com`,
 		ValidArgsFunction: c.CompleteDomains,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fields := map[string]any{}

@@ -1,6 +1,7 @@
 package domains
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,15 +21,26 @@ import (
 
 // siteFlags are the flags of domain set for an origin and for headers, beside those that are plain texts.
 type siteFlags struct {
-	caFile  string
-	timeout time.Duration
-	habits  bool
-	headers []string
+	poolFlags
+	idle      time.Duration
+	dropped   []string
+	timeout   time.Duration
+	habits    bool
+	httpsOnly bool
+	headers   []string
 }
 
 func (f *siteFlags) register(c *command.Line, cmd *cobra.Command) {
+	f.poolFlags.register(c, cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.caFile, "origin-ca", "",
+	flags.BoolVar(&f.httpsOnly, "https-only", false, "redirect visits over HTTP to HTTPS, whoever made the certificate")
+	flags.String("error-page", "",
+		"HTML `file` that visitors get for 502 to 504 and maintenance, or - for standard input; empty: the edge's page")
+	flags.StringSliceVar(&f.dropped, "drop-header", nil,
+		"`name` of a header of the origin that visitors do not get; can be repeated, and replaces the list; empty: none")
+	flags.DurationVar(&f.idle, "origin-idle", 0,
+		"longest `time` that an unused connection to the origin is kept, such as 4s; 0: the default of 30s")
+	flags.String("origin-ca", "",
 		"PEM `file` with the authority that signed the origin's certificate, or - for standard input; empty: the usual authorities")
 	flags.DurationVar(&f.timeout, "origin-timeout", 0,
 		"longest `time` that the origin may be silent, such as 2m; 0: the default of 60s")
@@ -41,6 +53,11 @@ func (f *siteFlags) register(c *command.Line, cmd *cobra.Command) {
 	c.Labels["body.short_link_habits"] = "--short-link-habits"
 	c.Labels["body.headers"] = "--header"
 	usage.Complete(cmd, "origin-timeout", cobra.NoFileCompletions)
+	c.Labels["body.origin_idle_seconds"] = "--origin-idle"
+	c.Labels["body.drop_headers"] = "--drop-header"
+	c.Labels["body.error_page"] = "--error-page"
+	usage.Complete(cmd, "origin-idle", cobra.NoFileCompletions)
+	usage.Complete(cmd, "drop-header", cobra.NoFileCompletions)
 	usage.Complete(cmd, "header", cobra.NoFileCompletions)
 }
 
@@ -50,52 +67,95 @@ func (f *siteFlags) read(c *command.Line, cmd *cobra.Command, domain string, fie
 	if given("short-link-habits") {
 		fields["short_link_habits"] = f.habits
 	}
-	if given("origin-timeout") {
-		if f.timeout%time.Second != 0 {
-			return usage.Wrong(cmd, "--origin-timeout: must be whole seconds, such as 90s")
-		}
-		fields["origin_timeout_seconds"] = int(f.timeout / time.Second)
+	if given("https-only") {
+		fields["https_only"] = f.httpsOnly
 	}
-	if given("origin-ca") {
-		fields["origin_ca"] = ""
+	if given("drop-header") {
+		fields["drop_headers"] = usage.Words(f.dropped)
 	}
-	if f.caFile != "" {
-		text, err := readFile(c, f.caFile)
-		if err != nil {
-			return usage.Wrong(cmd, "--origin-ca: %s", err)
-		}
-		fields["origin_ca"] = string(text)
+	err := cmp.Or(
+		readSeconds(cmd, "origin-timeout", f.timeout, fields),
+		readSeconds(cmd, "origin-idle", f.idle, fields),
+		readText(c, cmd, "origin-ca", fields),
+		readText(c, cmd, "error-page", fields),
+	)
+	if err != nil || !given("header") && !f.areGiven() {
+		return err
+	}
+	current, err := currentDomain(cmd.Context(), c, domain)
+	if err != nil {
+		return err
+	}
+	if err := f.poolFlags.read(current, fields); err != nil {
+		return usage.Wrong(cmd, "%s", err)
 	}
 	if !given("header") {
 		return nil
 	}
-	headers, err := currentHeaders(cmd.Context(), c, domain)
-	if err != nil {
-		return err
-	}
+	headers := map[string]string{}
+	maps.Copy(headers, current.Headers)
 	if err := changeHeaders(headers, f.headers); err != nil {
 		return usage.Wrong(cmd, "--header: %s", err)
 	}
 	fields["headers"] = headers
+	tellOfOriginHeaders(c, current, f.headers)
 	return nil
 }
 
-// currentHeaders returns a domain's headers, which are none if it does not exist yet.
-func currentHeaders(ctx context.Context, c *command.Line, name string) (map[string]string, error) {
+// fieldOf returns the name of the field that a flag sets.
+func fieldOf(flag string) string { return strings.ReplaceAll(flag, "-", "_") }
+
+func readSeconds(cmd *cobra.Command, flag string, value time.Duration, fields map[string]any) error {
+	if value%time.Second != 0 {
+		return usage.Wrong(cmd, "--%s: must be whole seconds, such as 90s", flag)
+	}
+	if cmd.Flags().Changed(flag) {
+		fields[fieldOf(flag)+"_seconds"] = int(value / time.Second)
+	}
+	return nil
+}
+
+// readText reads the file that a flag names.
+func readText(c *command.Line, cmd *cobra.Command, flag string, fields map[string]any) error {
+	given := cmd.Flags().Lookup(flag)
+	if !given.Changed {
+		return nil
+	}
+	fields[fieldOf(flag)] = ""
+	if given.Value.String() == "" {
+		return nil
+	}
+	text, err := readFile(c, given.Value.String())
+	if err != nil {
+		return usage.Wrong(cmd, "--%s: %s", flag, err)
+	}
+	fields[fieldOf(flag)] = string(text)
+	return nil
+}
+
+// currentDomain returns a domain, which is empty if it does not exist yet.
+func currentDomain(ctx context.Context, c *command.Line, name string) (*client.Domain, error) {
 	session, err := c.Connect()
 	if err != nil {
 		return nil, err
 	}
-	headers := map[string]string{}
 	domain, _, err := session.GetDomain(ctx, client.GetDomainRequest{Domain: link.Domain(name)})
-	switch {
-	case errors.Is(err, client.ErrNotFound):
-	case err != nil:
-		return nil, session.Explain(err)
-	default:
-		maps.Copy(headers, domain.Headers)
+	if errors.Is(err, client.ErrNotFound) {
+		return &client.Domain{}, nil
 	}
-	return headers, nil
+	return domain, session.Explain(err)
+}
+
+// tellOfOriginHeaders speaks up if a value of --header removes a header that a site does not add: it is the origin's.
+func tellOfOriginHeaders(c *command.Line, site *client.Domain, lines []string) {
+	for _, line := range lines {
+		name, isRemoved := strings.CutSuffix(strings.TrimSpace(line), ":")
+		isSame := func(other string) bool { return strings.EqualFold(other, name) }
+		isAdded := slices.ContainsFunc(slices.Collect(maps.Keys(site.Headers)), isSame)
+		if isRemoved && !isAdded && site.Origin != "" && !strings.Contains(name, ":") {
+			c.Say("the domain adds no header %s; to keep the origin's from visitors, use --drop-header", name)
+		}
+	}
 }
 
 // changeHeaders applies the values of --header. Headers that they do not name stay, so that setting one does not
@@ -126,13 +186,24 @@ func changeHeaders(headers map[string]string, lines []string) error {
 
 // sitePairs returns what domain show says about a domain's origin and headers.
 func sitePairs(d *client.Domain) [][2]string {
-	pairs := [][2]string{{"origin", d.Origin}, {"origin name", d.OriginName}}
+	pairs := append(poolPairs(d), [2]string{"origin name", d.OriginName})
 	if count := strings.Count(d.OriginCa, "BEGIN CERTIFICATE"); count > 0 {
 		pairs = append(pairs, [2]string{"origin CA", output.Count(count, "certificate")})
 	}
 	if d.OriginTimeoutSeconds > 0 {
 		pairs = append(pairs, [2]string{"origin timeout", fmt.Sprintf("%ds", d.OriginTimeoutSeconds)})
 	}
+	if d.OriginIdleSeconds > 0 {
+		pairs = append(pairs, [2]string{"origin idle", fmt.Sprintf("%ds", d.OriginIdleSeconds)})
+	}
+	if d.ErrorPage != "" {
+		pairs = append(pairs, [2]string{"error page", output.Count(len(d.ErrorPage), "byte")})
+	}
+	if d.HttpsOnly {
+		pairs = append(pairs, [2]string{"HTTPS only", "yes"})
+	}
+	pairs = append(pairs, [2]string{"redirects to", d.RedirectTo})
+	pairs = append(pairs, [2]string{"dropped headers", strings.Join(d.DropHeaders, ", ")})
 	if d.ShortLinkHabits {
 		pairs = append(pairs, [2]string{"short link habits", "yes"})
 	}

@@ -30,7 +30,8 @@ An edge that disappears without being shut down properly is listed as lost, with
 when it was last connected, for 30 days or until it returns. To remove it from the list,
 use suodi fleet remove.
 
-Workers are listed below the edges, as suodi worker list shows them.
+Below the edges are the servers of sites, as the edges find them, and the workers, as suodi worker
+list shows them.
 
 With --watch, the list stays on the screen and is kept up to date. If the output is not a
 terminal, the list is printed again after each change; with --json, as a single line each
@@ -68,7 +69,10 @@ that, revoke its certificates with suodi cluster revoke.`,
 }
 
 func showFleet(c *command.Line, fleet *client.Fleet) error {
-	if err := showEdges(c, fleet); err != nil || len(fleet.Workers) == 0 {
+	if err := showEdges(c, fleet); err != nil {
+		return err
+	}
+	if err := showOrigins(c, fleet); err != nil || len(fleet.Workers) == 0 {
 		return err
 	}
 	var oldEdges []string

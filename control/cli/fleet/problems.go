@@ -36,6 +36,12 @@ func Problems(fleet *client.Fleet) (found []doctor.Finding) {
 			find(where, e.LastError, "see its log")
 		}
 	}
+	for _, server := range OriginServers(fleet) {
+		if server.IsFailing() {
+			find("origin "+server.URL+" of "+server.Site, server.state(),
+				"mend it, or take it out with `suodi domain set`; edges try it again by themselves")
+		}
+	}
 	if len(slower) > 0 {
 		find("edges", "io_uring is not available, so each visit takes more CPU time: "+strings.Join(slower, ", "),
 			"their logs say why; it requires Linux 5.19, `sysctl kernel.io_uring_disabled=0` and, in a container, a security profile that allows it")

@@ -126,7 +126,9 @@ func (s *Service) patchDomain(ctx context.Context, in *patchDomainInput) (*domai
 	get := func() (*domainOutput, error) { return s.getDomain(ctx, &in.DomainPath) }
 	settings := func(domain *domainBody) DomainFields { return domain.DomainFields }
 	put := func(fields DomainFields, ifMatch string) (*domainOutput, error) {
-		whole := &putDomainInput{DomainPath: in.DomainPath, GuardInput: in.GuardInput, IfMatch: ifMatch, Body: fields}
+		whole := &putDomainInput{
+			DomainPath: in.DomainPath, GuardInput: in.GuardInput, IfMatch: ifMatch, Body: fields, RawBody: in.RawBody,
+		}
 		return s.storeDomain(ctx, request, whole)
 	}
 	return endpoint.PatchObject(request, in.IfMatch, in.Body, get, settings, put, in.RawBody, "name")
@@ -171,10 +173,10 @@ func (s *Service) storeDomain(
 	}
 	put := &statepb.PutDomain{Domain: fields.stored(name), Expected: expected}
 	old := checker.Domains[name].Domain
-	if err := fields.checkSite(old, put.GetDomain()); err != nil {
+	if err := fields.checkSite(in.RawBody, checker.View, put.GetDomain()); err != nil {
 		return nil, err
 	}
-	if err := s.checkEdgesServe(old, put.GetDomain()); err != nil {
+	if err := s.checkEdgesServe(ctx, old, put.GetDomain()); err != nil {
 		return nil, err
 	}
 	op := &statepb.Operation{Operation: &statepb.Operation_PutDomain{PutDomain: put}}

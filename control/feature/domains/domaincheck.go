@@ -1,8 +1,10 @@
 package domains
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"suodi/control/api/endpoint"
@@ -41,8 +43,11 @@ func (s *Service) checkDomain(ctx context.Context, in *DomainPath) (*checkDomain
 	}
 	addresses, dns := domaincheck.DNS(ctx, link.Domain(domain.Name))
 	findings := []domaincheck.Finding{dns, s.checkCertificate(ctx, domain, addresses)}
-	findings = append(findings, s.checkSite(domain)...)
-	findings = append(findings, checkPages(domain)...)
+	ofSite, err := s.checkSite(ctx, domain)
+	if err != nil {
+		return nil, err
+	}
+	findings = slices.Concat(findings, ofSite, checkPages(domain))
 	out := &checkDomainOutput{}
 	out.Body.Domain = domain.Name
 	out.Body.OK = true
@@ -73,31 +78,49 @@ func (s *Service) checkCertificate(ctx context.Context, domain domainBody, addre
 	return finding
 }
 
-// checkSite says whether the edges serve a domain's origin and headers. Only they can know whether they reach it, and
-// each reports that while it is the worst of its troubles.
-func (s *Service) checkSite(domain domainBody) []domaincheck.Finding {
-	finding := passed("origin", "no edge reports a failed request to "+domain.Origin)
+// checkSite says whether the edges serve a domain's origins and headers. Only they can know whether they reach them.
+func (s *Service) checkSite(ctx context.Context, domain domainBody) (_ []domaincheck.Finding, err error) {
+	finding := passed("origin", "no edge reports a failed request to "+strings.Join(domain.Origins, ", "))
+	poolFields := domain.inUse()
 	switch {
 	case domain.Origin != "":
 	case len(domain.Headers) > 0:
 		finding = passed("headers", "all connected edges send them")
+	case len(poolFields) > 0:
+		finding = passed("redirect", "all connected edges send it")
 	default:
-		return nil
+		return nil, nil
 	}
 	trouble := s.edgesTooOld()
-	for _, edge := range s.Backend.Edges() {
-		if trouble == "" && strings.HasPrefix(edge.LastError, feed.OriginTrouble(domain.Name, "")) {
-			trouble = edge.ID + ": " + edge.LastError
-		}
+	if trouble == "" && len(poolFields) > 0 {
+		trouble, err = s.tooOldFor(ctx, domain.Name, poolFields)
 	}
-	if trouble != "" {
+	if trouble = cmp.Or(trouble, originTrouble(s.Backend.Edges(), domain.Name)); trouble != "" {
 		finding.Result, finding.Detail = domaincheck.Lacking, trouble
 	}
-	return []domaincheck.Finding{finding}
+	return []domaincheck.Finding{finding}, err
+}
+
+// originTrouble returns the first failure of a domain's origins that an edge reports; it is empty if none does.
+func originTrouble(edges []feed.Edge, domain string) string {
+	for _, edge := range edges {
+		if strings.HasPrefix(edge.LastError, feed.OriginTrouble(domain, "")) {
+			return edge.ID + ": " + edge.LastError
+		}
+		for _, server := range edge.OriginServers {
+			if server.GetDomain() == domain && server.GetFailingSince() != 0 {
+				return edge.ID + ": " + feed.OriginTrouble(domain, server.GetUrl()+": "+server.GetFailure())
+			}
+		}
+	}
+	return ""
 }
 
 // checkPages says what visitors see on a domain's own pages.
 func checkPages(domain domainBody) []domaincheck.Finding {
+	if domain.RedirectTo != "" {
+		return nil
+	}
 	name := advice("page_name", "pages show the name "+domain.Name+"; set page_name to a name that visitors know")
 	if domain.PageName != "" {
 		name = passed("page_name", "pages show the name "+domain.PageName)

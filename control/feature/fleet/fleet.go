@@ -11,6 +11,7 @@ import (
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/domains"
 	"suodi/control/protocol/feed"
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
@@ -38,7 +39,7 @@ type edgeBody struct {
 	Duplicate    bool     `json:"duplicate" doc:"Whether another edge has the same id. Change the id of one of them, unless one is about to replace the other."`
 
 	Visits          uint64       `json:"visits" doc:"Number of visits since its process started."`
-	Errors          uint64       `json:"errors" doc:"How many of these visits it could not serve because of its own errors."`
+	Errors          uint64       `json:"errors" doc:"How many of these visits it could not serve because of its own errors, or that got a status of 500 or more in place of an origin's page."`
 	VisitsPerSecond float64      `json:"visits_per_second"`
 	ErrorsPerSecond float64      `json:"errors_per_second"`
 	RedirectMS      float64      `json:"redirect_ms" doc:"99th percentile of its recent response times for redirects, in milliseconds, not including the network; 0: there were no redirects."`
@@ -46,6 +47,30 @@ type edgeBody struct {
 	RepairedBuckets uint64       `json:"repaired_buckets" doc:"How many parts of its copy of the links were corrupt and have been fetched again."`
 	Filters         []edgeFilter `json:"filters" doc:"The filters that are active on it."`
 	AcknowledgedAt  *time.Time   `json:"acknowledged_at,omitempty" doc:"When it acknowledged its revision."`
+
+	OriginServers []originServer `json:"origin_servers,omitempty" doc:"The servers of sites as this edge finds them, failing ones first; 256 at most."`
+}
+
+// originServer is the state of a server of a site on an edge.
+type originServer struct {
+	Domain       string     `json:"domain"`
+	Path         string     `json:"path,omitempty" doc:"The path whose requests it gets; absent: those of the whole site."`
+	URL          string     `json:"url"`
+	FailingSince *time.Time `json:"failing_since,omitempty" doc:"Since when it is left out; absent: it gets requests."`
+	Failure      string     `json:"failure,omitempty" doc:"Why it is left out."`
+}
+
+func showOriginServers(reported []*feedpb.OriginServer) (servers []originServer) {
+	for _, server := range reported {
+		shown := originServer{
+			Domain: server.GetDomain(), Path: server.GetPath(), URL: server.GetUrl(), Failure: server.GetFailure(),
+		}
+		if since := server.GetFailingSince(); since != 0 {
+			shown.FailingSince = new(time.Unix(0, since).UTC())
+		}
+		servers = append(servers, shown)
+	}
+	return servers
 }
 
 // edgeFilter is the status of a filter on an edge.
@@ -209,6 +234,7 @@ func showEdge(edge *feed.Edge, head link.Revision, now time.Time) edgeBody {
 		LastError:       edge.LastError,
 		RepairedBuckets: edge.RepairedBuckets,
 		Filters:         []edgeFilter{},
+		OriginServers:   showOriginServers(edge.OriginServers),
 	}
 	if edge.Revision.Compare(head) < 0 {
 		body.LagRevisions = head.Index - min(edge.Revision.Index, head.Index)

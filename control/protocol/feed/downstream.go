@@ -256,6 +256,7 @@ func (e *Edge) reported(report *feedpb.Report) {
 	e.report, e.Reported, e.reportAt = report, true, now
 	e.Tallies, e.Visits, e.Failures = report.GetFilters(), report.GetVisits(), report.GetFailures()
 	e.Workers = report.GetWorkers()
+	e.OriginServers = report.GetOriginServers()
 	e.RedirectTime = time.Duration(report.GetRedirectTime())
 	e.LastError, e.RepairedBuckets, e.StaleSince = report.GetLastError(), report.GetRepaired(), time.Time{}
 	if since := report.GetStaleSince(); since != 0 {

@@ -16,8 +16,15 @@ func PoolsOf(origin *feedpb.Origin) []*feedpb.Pool {
 	return []*feedpb.Pool{{Urls: []string{origin.GetUrl()}}}
 }
 
+// SiteSettings are those of a domain, as the control plane stores it or as edges get it.
+type SiteSettings interface {
+	GetOrigin() *feedpb.Origin
+	GetHttpsOnly() bool
+	GetRedirectTo() string
+}
+
 // NeedsPools reports whether a domain has settings that an edge below LevelPools would ignore.
-func NeedsPools(domain *feedpb.Domain) bool {
+func NeedsPools(domain SiteSettings) bool {
 	origin := domain.GetOrigin()
 	return domain.GetHttpsOnly() || domain.GetRedirectTo() != "" || len(origin.GetPools()) > 0 ||
 		origin.GetIdleSeconds() != 0 || len(origin.GetDroppedHeaders()) > 0 || origin.GetErrorPage() != ""

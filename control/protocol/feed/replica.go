@@ -48,7 +48,7 @@ type Counter interface {
 	// about once a second.
 	RedirectTime() time.Duration
 	// Counts returns the visits since the program started, how many of them
-	// failed because of the edge, the number of diverged buckets that were
+	// failed because of the edge or an origin, the number of diverged buckets that were
 	// repaired, and the current error, if any.
 	Counts() (visits, failures, repaired uint64, lastError string)
 }
@@ -57,6 +57,12 @@ type Counter interface {
 type Supplier interface {
 	// Workers returns those that have asked since the program started, sorted by name.
 	Workers() []*feedpb.WorkerReport
+}
+
+// Passer is a Reporter that passes requests to origins. Its method must be safe for concurrent use.
+type Passer interface {
+	// OriginServers returns what is known of the servers of sites.
+	OriginServers() []*feedpb.OriginServer
 }
 
 // Dater is a Reporter that knows how old its data may be. Its method must be safe for concurrent use.

@@ -162,8 +162,9 @@ type Edge struct {
 	// must not be modified.
 	Tallies  []*feedpb.FilterTally
 	Reported bool
-	// Workers is from the last report, too, and must not be modified.
-	Workers []*feedpb.WorkerReport
+	// These are from the last report, too, and must not be modified.
+	Workers       []*feedpb.WorkerReport
+	OriginServers []*feedpb.OriginServer
 
 	Node           string   // control node that serves it, in lists of several nodes' edges; not set by this package
 	Relay          bool     // it forwards the feed

@@ -86,6 +86,9 @@ func (a *sideChannel) report(reporter Reporter, every time.Duration) {
 		if supplier, ok := reporter.(Supplier); ok {
 			report.Workers = supplier.Workers()
 		}
+		if passer, ok := reporter.(Passer); ok {
+			report.OriginServers = passer.OriginServers()
+		}
 		if !proto.Equal(report, last) {
 			if a.stream.Send(&feedpb.EdgeMessage{Message: &feedpb.EdgeMessage_Report{Report: report}}) != nil {
 				return

@@ -1,10 +1,15 @@
 package feed
 
-import "time"
+import (
+	"time"
+
+	"suodi/control/protocol/feed/feedpb"
+)
 
 // WorkerActivity is what edges know of a worker, over all its instances, since their programs started.
 type WorkerActivity struct {
 	Version          string // of the module that asked last
+	Level            Level  // of that module; 0 before LevelPools
 	Visits, HandedOn uint64
 	AskedAt          time.Time // when it last asked for changes; zero: it has not
 	// DataFrom is until when it has all changes. It is before AskedAt if the edges that it asked were behind.
@@ -31,7 +36,7 @@ func WorkerActivities(edges []Edge) map[string]WorkerActivity {
 			sum.Visits += report.GetVisits()
 			sum.HandedOn += report.GetHandedOn()
 			if report.GetAskedAt() != 0 {
-				sum.noteAsking(edge, report.GetVersion(), time.Unix(0, report.GetAskedAt()))
+				sum.noteAsking(edge, report)
 			}
 			activities[report.GetName()] = sum
 		}
@@ -39,10 +44,12 @@ func WorkerActivities(edges []Edge) map[string]WorkerActivity {
 	return activities
 }
 
-func (a *WorkerActivity) noteAsking(edge *Edge, version string, at time.Time) {
+func (a *WorkerActivity) noteAsking(edge *Edge, report *feedpb.WorkerReport) {
+	at := time.Unix(0, report.GetAskedAt())
 	if at.After(a.AskedAt) {
 		a.AskedAt = at
-		a.Version = version
+		a.Version = report.GetVersion()
+		a.Level = Level(report.GetLevel())
 	}
 	complete := at
 	for _, lacksSince := range []time.Time{edge.BehindSince, edge.StaleSince} {

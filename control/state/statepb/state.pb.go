@@ -14769,6 +14769,8 @@ type Domain struct {
 	GuestUrl          string                  `protobuf:"bytes,309,opt,name=guest_url,json=guestUrl,proto3" json:"guest_url,omitempty"`                            // address of the console at which everybody may make links; empty: nobody
 	Origin            *feedpb.Origin          `protobuf:"bytes,1300,opt,name=origin,proto3" json:"origin,omitempty"`                                               // absent: the domain is not a site
 	Headers           []*feedpb.Header        `protobuf:"bytes,1301,rep,name=headers,proto3" json:"headers,omitempty"`                                             // added to its answers, sorted by name
+	HttpsOnly         bool                    `protobuf:"varint,1302,opt,name=https_only,json=httpsOnly,proto3" json:"https_only,omitempty"`
+	RedirectTo        string                  `protobuf:"bytes,1303,opt,name=redirect_to,json=redirectTo,proto3" json:"redirect_to,omitempty"` // a scheme and a host to which all its paths lead; empty: none
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -14948,6 +14950,20 @@ func (x *Domain) GetHeaders() []*feedpb.Header {
 		return x.Headers
 	}
 	return nil
+}
+
+func (x *Domain) GetHttpsOnly() bool {
+	if x != nil {
+		return x.HttpsOnly
+	}
+	return false
+}
+
+func (x *Domain) GetRedirectTo() string {
+	if x != nil {
+		return x.RedirectTo
+	}
+	return ""
 }
 
 // Filter holds which versions of a filter are in force, staged or on trial; the versions are stored
@@ -21052,7 +21068,7 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x04Card\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x14\n" +
-	"\x05image\x18\x03 \x01(\tR\x05image\"\xd1\x05\n" +
+	"\x05image\x18\x03 \x01(\tR\x05image\"\x93\x06\n" +
 	"\x06Domain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x19\n" +
 	"\bbase_url\x18\x02 \x01(\tR\abaseUrl\x12\x18\n" +
@@ -21083,7 +21099,13 @@ const file_state_statepb_state_proto_rawDesc = "" +
 	"\x06origin\x18\x94\n" +
 	" \x01(\v2\x15.suodi.feed.v1.OriginR\x06origin\x120\n" +
 	"\aheaders\x18\x95\n" +
-	" \x03(\v2\x15.suodi.feed.v1.HeaderR\aheaders\"\xf8\x01\n" +
+	" \x03(\v2\x15.suodi.feed.v1.HeaderR\aheaders\x12\x1e\n" +
+	"\n" +
+	"https_only\x18\x96\n" +
+	" \x01(\bR\thttpsOnly\x12 \n" +
+	"\vredirect_to\x18\x97\n" +
+	" \x01(\tR\n" +
+	"redirectTo\"\xf8\x01\n" +
 	"\x06Filter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06newest\x18\x02 \x01(\rR\x06newest\x12\x16\n" +

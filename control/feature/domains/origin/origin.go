@@ -1,58 +1,85 @@
-// Package origin checks what makes a domain a site: the server behind it, and the headers that its answers get. It
+// Package origin checks what makes a domain a site: the servers behind it, and the headers that its answers get. It
 // must know nothing of the API. Whether an origin's address may be reached is not decided here: each edge does that
 // when it connects, by its operator's settings.
 package origin
 
 import (
-	"cmp"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
-	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
+	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/link"
 )
 
-// maxTimeout is the longest silence that an origin may be allowed, in seconds.
-const maxTimeout = 3600
+const (
+	// maxSeconds is the longest that an origin may be silent, or a connection to it idle.
+	maxSeconds = 3600
+	// maxErrorPage is in bytes. Every edge holds the page, and gets it again with each change of the domain.
+	maxErrorPage = 64 << 10
+)
 
 // Settings are an origin's settings as an admin gave them.
 type Settings struct {
-	URL             string // empty: there is no origin
-	Name            string // that its certificate must have
+	Pool                   // of the whole site; without servers there is no origin
+	Paths           []Pool // that have servers of their own
+	Name            string // that the certificates of the site's pool must have
 	CA              string // certificates in PEM
 	TimeoutSeconds  int
+	IdleSeconds     int
 	ShortLinkHabits bool
+	DroppedHeaders  []string
+	ErrorPage       string
 }
 
 // Check returns the origin of a domain with a base URL, or nil if the settings name none. The error is a
 // *link.FieldError.
 func (s Settings) Check(baseURL string) (*feedpb.Origin, error) {
-	if s.URL == "" {
+	if len(s.URLs) == 0 {
 		return nil, s.checkUnused()
 	}
-	address, err := parseURL(s.URL)
+	pools, err := s.checkPools(baseURL)
 	if err != nil {
 		return nil, err
 	}
-	if leadsTo(address, baseURL) {
-		return nil, link.Refuse("origin", s.URL, "is the domain itself, which leads to the edges",
-			"specify the address of the site's own server")
-	}
-	if s.TimeoutSeconds < 0 || s.TimeoutSeconds > maxTimeout {
-		return nil, link.Refuse("origin_timeout_seconds", strconv.Itoa(s.TimeoutSeconds), "is out of range",
-			"use 1 to 3600 seconds, or leave it out to use 60")
+	if err := s.checkBounds(); err != nil {
+		return nil, err
 	}
 	checked := &feedpb.Origin{
-		Url: address.String(), Ca: s.CA, TimeoutSeconds: uint32(s.TimeoutSeconds), ShortLinkHabits: s.ShortLinkHabits,
+		Url: pools[0].GetUrls()[0], Ca: s.CA, TimeoutSeconds: uint32(s.TimeoutSeconds),
+		IdleSeconds: uint32(s.IdleSeconds), ShortLinkHabits: s.ShortLinkHabits, ErrorPage: s.ErrorPage,
 	}
-	checked.TlsName, err = s.checkTLS(address.Scheme == "https")
+	// One plain server is stored as older edges and workers know it.
+	if !proto.Equal(pools[0], feed.PoolsOf(checked)[0]) || len(pools) > 1 {
+		checked.Pools = pools
+	}
+	if checked.DroppedHeaders, err = checkDropped(s.DroppedHeaders); err != nil {
+		return nil, err
+	}
+	checked.TlsName, err = s.checkTLS(pools)
 	return checked, err
+}
+
+func (s Settings) checkBounds() error {
+	switch {
+	case s.TimeoutSeconds < 0 || s.TimeoutSeconds > maxSeconds:
+		return link.Refuse("origin_timeout_seconds", strconv.Itoa(s.TimeoutSeconds), "is out of range",
+			"use 1 to 3600 seconds, or leave it out to use 60")
+	case s.IdleSeconds < 0 || s.IdleSeconds > maxSeconds:
+		return link.Refuse("origin_idle_seconds", strconv.Itoa(s.IdleSeconds), "is out of range",
+			"use 1 to 3600 seconds, or leave it out to use 30")
+	case len(s.ErrorPage) > maxErrorPage:
+		return link.Refuse("error_page", "", "has more than 64 KiB", "load its pictures from another host")
+	case strings.ContainsAny(s.ErrorPage, "\x00\uFFFD"): // JSON has the second for bytes that are not UTF-8.
+		return link.Refuse("error_page", "", "is not a text in UTF-8", "save it as HTML in that encoding")
+	}
+	return nil
 }
 
 // checkUnused refuses settings that would have no effect without an origin.
@@ -67,6 +94,18 @@ func (s Settings) checkUnused() error {
 		field = "origin_timeout_seconds"
 	case s.ShortLinkHabits:
 		field = "short_link_habits"
+	case len(s.Paths) > 0:
+		field = "origin_paths"
+	case s.Host != "":
+		field = "origin_host"
+	case s.Health != "":
+		field = "origin_health"
+	case s.IdleSeconds != 0:
+		field = "origin_idle_seconds"
+	case len(s.DroppedHeaders) > 0:
+		field = "drop_headers"
+	case s.ErrorPage != "":
+		field = "error_page"
 	default:
 		return nil
 	}
@@ -74,15 +113,15 @@ func (s Settings) checkUnused() error {
 }
 
 // checkTLS checks name and CA, and returns the name in canonical form.
-func (s Settings) checkTLS(isSecure bool) (name string, err error) {
+func (s Settings) checkTLS(pools []*feedpb.Pool) (name string, err error) {
 	const (
 		reason = "is only used with an origin that begins with https://"
 		hint   = "change the origin, or remove this setting"
 	)
 	switch {
-	case !isSecure && s.Name != "":
+	case !hasSecureServer(pools[0]) && s.Name != "":
 		return "", link.Refuse("origin_name", s.Name, reason, hint)
-	case !isSecure && s.CA != "":
+	case !slices.ContainsFunc(pools, hasSecureServer) && s.CA != "":
 		return "", link.Refuse("origin_ca", "", reason, hint)
 	case s.CA != "" && !hasOnlyCertificates(s.CA):
 		return "", link.Refuse("origin_ca", "", "must be certificates in PEM, and nothing else",
@@ -109,84 +148,3 @@ func hasOnlyCertificates(text string) bool {
 	}
 	return count > 0 && count == strings.Count(text, "-----BEGIN")
 }
-
-// parseURL returns an origin's URL in canonical form.
-func parseURL(text string) (*url.URL, error) {
-	const hint = "write it like http://10.0.0.5:8080 or https://origin.example.com"
-	address, err := url.Parse(strings.TrimSpace(text))
-	switch {
-	case err != nil || address.Scheme != "http" && address.Scheme != "https" || address.Hostname() == "":
-		return nil, link.Refuse("origin", text, "must be http:// or https:// and a host", hint)
-	case address.User != nil:
-		return nil, link.Refuse("origin", address.Redacted(), "has a user name or a password", hint)
-	case strings.Trim(address.Path, "/") != "" || address.RawQuery != "" || address.Fragment != "":
-		return nil, link.Refuse("origin", text, "has more than a host and a port, but requests keep their paths", hint)
-	}
-	host, err := link.ParseDomain(address.Hostname())
-	if fieldErr, ok := errors.AsType[*link.FieldError](err); ok {
-		fieldErr.Field = "origin"
-		return nil, fieldErr
-	}
-	canonical := &url.URL{Scheme: address.Scheme, Host: string(host)}
-	if address.Port() == "" {
-		return canonical, nil
-	}
-	port, err := strconv.ParseUint(address.Port(), 10, 16)
-	if err != nil || port == 0 {
-		return nil, link.Refuse("origin", text, "has a port that is not from 1 to 65535", hint)
-	}
-	canonical.Host += ":" + strconv.FormatUint(port, 10)
-	return canonical, nil
-}
-
-// leadsTo reports whether an origin is where the domain's visitors go. Another port of the same host may be another
-// server. Edges notice the loops that a URL does not show.
-func leadsTo(origin *url.URL, baseURL string) bool {
-	base, err := url.Parse(baseURL)
-	if err != nil {
-		return false
-	}
-	host, err := link.ParseDomain(base.Hostname())
-	if err != nil || strings.Trim(string(host), "[]") != origin.Hostname() {
-		return false
-	}
-	return portOf(origin) == portOf(base)
-}
-
-// portOf returns a URL's port; both standard ones are "", since edges listen at both.
-func portOf(address *url.URL) string {
-	if port := address.Port(); port != "80" && port != "443" {
-		return port
-	}
-	return ""
-}
-
-// CheckHeaders returns a domain's headers, sorted by name. The error is a *link.FieldError.
-func CheckHeaders(given map[string]string) (headers []*feedpb.Header, err error) {
-	if len(given) > link.MaxHeaders {
-		return nil, link.Refuse("headers", "", "has more than 32 headers", "remove some")
-	}
-	byName := func(a, b string) int {
-		return cmp.Or(strings.Compare(strings.ToLower(a), strings.ToLower(b)), strings.Compare(a, b))
-	}
-	previous, size := "", 0
-	for _, name := range slices.SortedFunc(maps.Keys(given), byName) {
-		value := strings.Trim(given[name], " ")
-		if fieldErr := link.CheckHeader(name, value); fieldErr != nil {
-			return nil, fieldErr
-		}
-		if strings.EqualFold(name, previous) {
-			return nil, link.Refuse("headers", name, "is given twice", "write its values in one, separated by commas")
-		}
-		previous = name
-		size += len(name) + len(value)
-		headers = append(headers, &feedpb.Header{Name: name, Value: value})
-	}
-	if size > maxHeaderBytes {
-		return nil, link.Refuse("headers", "", "has more than 8192 bytes in all", "remove some")
-	}
-	return headers, nil
-}
-
-// maxHeaderBytes bounds what a domain adds to each answer: proxies in front refuse large heads.
-const maxHeaderBytes = 8 << 10

@@ -2481,6 +2481,7 @@ type WorkerReport struct {
 	HandedOn      uint64                 `protobuf:"varint,4,opt,name=handed_on,json=handedOn,proto3" json:"handed_on,omitempty"` // of them
 	AskedAt       int64                  `protobuf:"varint,5,opt,name=asked_at,json=askedAt,proto3" json:"asked_at,omitempty"`    // when it last asked for changes, Unix nanoseconds
 	Revision      *Revision              `protobuf:"bytes,6,opt,name=revision,proto3" json:"revision,omitempty"`                  // that it was brought to then
+	Level         uint32                 `protobuf:"varint,7,opt,name=level,proto3" json:"level,omitempty"`                       // of the module that asked last
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2555,6 +2556,13 @@ func (x *WorkerReport) GetRevision() *Revision {
 		return x.Revision
 	}
 	return nil
+}
+
+func (x *WorkerReport) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
+	}
+	return 0
 }
 
 // FilterTally counts the visits of one version of a filter since the edge's
@@ -5981,14 +5989,15 @@ const file_protocol_feed_feedpb_feed_proto_rawDesc = "" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x10\n" +
 	"\x03url\x18\x03 \x01(\tR\x03url\x12#\n" +
 	"\rfailing_since\x18\x04 \x01(\x03R\ffailingSince\x12\x18\n" +
-	"\afailure\x18\x05 \x01(\tR\afailure\"\xc1\x01\n" +
+	"\afailure\x18\x05 \x01(\tR\afailure\"\xd7\x01\n" +
 	"\fWorkerReport\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x16\n" +
 	"\x06visits\x18\x03 \x01(\x04R\x06visits\x12\x1b\n" +
 	"\thanded_on\x18\x04 \x01(\x04R\bhandedOn\x12\x19\n" +
 	"\basked_at\x18\x05 \x01(\x03R\aaskedAt\x123\n" +
-	"\brevision\x18\x06 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\"\xba\x02\n" +
+	"\brevision\x18\x06 \x01(\v2\x17.suodi.feed.v1.RevisionR\brevision\x12\x14\n" +
+	"\x05level\x18\a \x01(\rR\x05level\"\xba\x02\n" +
 	"\vFilterTally\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\rR\aversion\x12\x12\n" +

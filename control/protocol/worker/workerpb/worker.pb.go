@@ -34,6 +34,7 @@ type Poll struct {
 	Version       string                 `protobuf:"bytes,4,opt,name=version,proto3" json:"version,omitempty"`                               // of its module
 	Visits        uint64                 `protobuf:"varint,5,opt,name=visits,proto3" json:"visits,omitempty"`                                // since its last poll
 	HandedOn      uint64                 `protobuf:"varint,6,opt,name=handed_on,json=handedOn,proto3" json:"handed_on,omitempty"`            // of them
+	Level         uint32                 `protobuf:"varint,7,opt,name=level,proto3" json:"level,omitempty"`                                  // feed.Level; 0 before LevelPools
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -106,6 +107,13 @@ func (x *Poll) GetVisits() uint64 {
 func (x *Poll) GetHandedOn() uint64 {
 	if x != nil {
 		return x.HandedOn
+	}
+	return 0
+}
+
+func (x *Poll) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
 	}
 	return 0
 }
@@ -895,7 +903,7 @@ var File_protocol_worker_workerpb_worker_proto protoreflect.FileDescriptor
 
 const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\n" +
-	"%protocol/worker/workerpb/worker.proto\x12\x0fsuodi.worker.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"\xc8\x01\n" +
+	"%protocol/worker/workerpb/worker.proto\x12\x0fsuodi.worker.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"\xde\x01\n" +
 	"\x04Poll\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12-\n" +
@@ -903,7 +911,8 @@ const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\rsettings_hash\x18\x03 \x01(\fR\fsettingsHash\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\tR\aversion\x12\x16\n" +
 	"\x06visits\x18\x05 \x01(\x04R\x06visits\x12\x1b\n" +
-	"\thanded_on\x18\x06 \x01(\x04R\bhandedOn\"\xf0\x01\n" +
+	"\thanded_on\x18\x06 \x01(\x04R\bhandedOn\x12\x14\n" +
+	"\x05level\x18\a \x01(\rR\x05level\"\xf0\x01\n" +
 	"\aChanges\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x123\n" +
