@@ -11,7 +11,7 @@ import (
 func TestAddressOf(t *testing.T) {
 	t.Parallel()
 	for target, want := range map[string]string{
-		"/index.php?id=5":                                 "/index.php?id=5",
+		"/index.php?id=5": "/index.php?id=5",
 		"/?p=12&utm_source=mail&gclid=1&PHPSESSID=abc":    "/?p=12",
 		"/p?lang=de&id=5&id=5":                            "/p?id=5&lang=de",
 		"/p?route=product%2Fproduct&title=%E8%8C%B6":      "/p?route=product/product&title=茶",
