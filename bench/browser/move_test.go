@@ -103,6 +103,7 @@ func moveSite(t *testing.T, s *system, p *page) {
 
 	p.signIn(token)
 	p.goTo("/numbers/missing")
+	p.press("Missing pages on shop.example|shop.example 上找不到的页面")
 	p.sees("People: 2 · Crawlers: 1|真人 2 次 · 爬虫 1 次")
 	p.sees("news.example (3)")
 	p.sees("it is only alike|只是看起来相近")
@@ -125,8 +126,7 @@ func moveSite(t *testing.T, s *system, p *page) {
 	if to := s.visitShop("/tea/green-tea.html", person, ""); to != "" {
 		t.Errorf("after the undo it leads to %q", to)
 	}
-	p.press(allSure)
-	p.misses("/tea/green-tea.html")
+	acceptSelection(p)
 	p.press("Choose a page|自己选页面")
 	p.fill("Redirect to|跳转到", "/about")
 	p.press("Redirect|跳转过去")
@@ -134,4 +134,19 @@ func moveSite(t *testing.T, s *system, p *page) {
 	if verdicts, code := s.checkShop(old); code != 0 || verdicts["ok"] != 5 {
 		t.Errorf("after the move: %v, exit code %d", verdicts, code)
 	}
+}
+
+// acceptSelection saves and redirects the three suggestions with the same name.
+func acceptSelection(p *page) {
+	const sameName = "Same name 3|名字相同 3"
+	p.press(sameName)
+	p.misses("/team")
+	p.value(`!!fetch(suodi.press('Save as table|保存为表格').href).then((r) => r.text())
+		.then((text) => (window.table = text))`)
+	p.await("the table", `window.table?.includes(',tea/green-tea.html,/shop/green-tea,')`)
+	p.press("Select /tea/green-tea.html|选择 /tea/green-tea.html")
+	p.press("Select all 3|全选 3 个")
+	p.holds("selected pages")
+	p.press("Redirect 3 pages|跳转这 3 个")
+	p.press("Same name 0|名字相同 0")
 }

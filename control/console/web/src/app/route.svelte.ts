@@ -124,3 +124,6 @@ export const route = new Route();
 
 /** The address of a link's page. */
 export const linkPath = (domain: string, slug: string): string => `/links/${domain}/${encodeURIComponent(slug)}`;
+
+/** The address of a site's page. */
+export const sitePath = (domain: string): string => `/sites/${domain}`;

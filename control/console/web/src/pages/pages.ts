@@ -95,6 +95,7 @@ export const pages: Page[] = [
 	},
 	{ path: '/numbers', may: ['get-results'], load: () => import('./results/Results.svelte') },
 	{ path: '/numbers/missing', may: ['get-click-totals'], load: () => import('./numbers/Missing.svelte') },
+	{ path: '/sites/:domain', may: ['list-missing-paths'], load: () => import('./site/Site.svelte'), under: 'results' },
 	{ path: '/account', may: [], load: () => import('./account/Account.svelte') },
 	{ path: '/sessions', may: [], load: () => import('./account/Account.svelte') },
 	{

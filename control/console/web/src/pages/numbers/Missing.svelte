@@ -1,6 +1,6 @@
 <script lang="ts">
 	import { errorMessage } from '../../api/problem';
-	import { linkPath } from '../../app/route.svelte';
+	import { linkPath, sitePath } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
@@ -8,8 +8,7 @@
 	import { escapeControls, listed, number } from '../../text/format';
 	import { follow, top, type Top } from '../../subjects/clicks/stats';
 	import { numbersWords as w } from '../../subjects/clicks/words';
-	import MissingPages from './MissingPages.svelte';
-	import { siteWords } from './siteWords';
+	import { siteWords } from '../../subjects/link/site';
 
 	/** What visitors asked for although there is no such link, to make links of it. */
 	const many = 30;
@@ -34,8 +33,9 @@
 </script>
 
 <h1>{w().missing}</h1>
-{#each sites as { name } (name)}<MissingPages domain={name} />{/each}
-{#if sites.length}<h2>{siteWords().shortLinks}</h2>{/if}
+{#each sites as { name } (name)}<p>
+		<a class="way touch" href={sitePath(name)}>{siteWords().missingOn(name)}</a>
+	</p>{/each}
 <p class="soft">{w().missingHelp}</p>
 {#if error}<Note kind="bad">{error}</Note>{/if}
 {#if asked}

@@ -2,9 +2,10 @@
 	import { api, type Schemas } from '../../api/client';
 	import { errorMessage } from '../../api/problem';
 	import { settle } from '../../api/settle';
-	import { route } from '../../app/route.svelte';
+	import { route, sitePath } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import { toasts } from '../../app/toast.svelte';
+	import { catalog } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Note from '../../parts/Note.svelte';
 	import Orphaned from '../../parts/Orphaned.svelte';
@@ -40,6 +41,12 @@
 	/** The tag that makes links count for the campaign; empty: something else does. */
 	const marked = $derived((name && now?.tag) || '');
 	const title = $derived(name ? (now?.title ?? name) : link.join(', ') || tag || space);
+
+	catalog.load();
+	/** The first few sites. The page of missing links names all. */
+	const sites = $derived(
+		session.may('list-missing-paths') ? catalog.domains.filter((d) => d.origin).slice(0, 3) : [],
+	);
 
 	/** Shared pages that are paused. Each has an author of its own, so adopting its campaign may not be enough. */
 	let pausedPages: Schemas['ShareBody'][] = $state.raw([]);
@@ -77,6 +84,7 @@
 			/>
 		</span>{/if}
 	{#if !title && session.seesAll}<a class="tools touch" href="/numbers/missing">{w().missing}</a>{/if}
+	{#each title ? [] : sites as site (site.name)}<a class="touch" href={sitePath(site.name)}>{site.name}</a>{/each}
 	{#if !title && session.may('get-tiers')}<a class="touch" href="/customers">{w().customers}</a>{/if}
 </header>
 {#if !name && !link.length && !space}

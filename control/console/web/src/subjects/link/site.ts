@@ -8,6 +8,7 @@ export const wayOf = (link: Link): string => escapeControls(link.chain?.addresse
 
 export const siteWords = words({
 	en: {
+		missingOn: (site: string) => `Missing pages on ${site}`,
 		chains: 'Links that lead to other links',
 		chainsHow: 'Visitors are sent straight to the end, unless a link on the way does more than redirect.',
 		noChains: 'No link leads to another link.',
@@ -18,6 +19,7 @@ export const siteWords = words({
 		ifMissingHow: 'Your site is asked first. Visitors are redirected only if it answers 404 or 410.',
 	},
 	zh: {
+		missingOn: (site: string) => `${site} 上找不到的页面`,
 		chains: '跳到其他短链的短链',
 		chainsHow: '访客会直接到达终点，除非途中的短链除了跳转还有别的设置。',
 		noChains: '没有短链跳到其他短链。',

@@ -5,14 +5,15 @@
 	import Field from '../../parts/Field.svelte';
 	import State from '../../parts/State.svelte';
 	import { escapeControls, listed, number } from '../../text/format';
-	import { siteWords as w } from './siteWords';
+	import { siteWords as w } from './words';
 
 	interface Props {
 		missing: Schemas['MissingPath'];
+		selected: boolean;
 		/** Absent for those who may not make redirects. */
 		onredirect: ((to: string) => Promise<void>) | undefined;
 	}
-	let { missing, onredirect }: Props = $props();
+	let { missing, selected = $bindable(), onredirect }: Props = $props();
 
 	let choosing = $state(false);
 	let chosen = $state('');
@@ -43,19 +44,24 @@
 	}
 </script>
 
-<li>
+<li class:selected class:selectable={onredirect}>
+	{#if onredirect && suggestion}
+		<label><input type="checkbox" aria-label={w().select(missing.path)} bind:checked={selected} /></label>
+	{/if}
 	<div class="what">
-		<strong>{escapeControls(missing.path)}</strong>
-		<span class="second soft">{facts.join(' · ')}</span>
+		<span>
+			<strong>{escapeControls(missing.path)}</strong>
+			{#if suggestion}<span class="to">→&nbsp;{escapeControls(suggestion.to)}</span>{/if}
+		</span>
 		{#if suggestion}
-			<span>→ {escapeControls(suggestion.to)}</span>
 			<span class="second">
 				<State kind={suggestion.sure ? 'live' : 'soon'}>{suggestion.sure ? w().sure : w().unsure}</State>
-				<span class="soft">{w().reasons[suggestion.reason]}</span>
+				<span class="soft">· {w().reasons[suggestion.reason]}</span>
 			</span>
 		{:else}
 			<span class="second soft">{w().noSuggestion}</span>
 		{/if}
+		<span class="second soft">{facts.join(' · ')}</span>
 	</div>
 	{#if choosing}
 		<form onsubmit={submit}>
@@ -72,12 +78,31 @@
 
 <style>
 	li {
+		position: relative;
 		display: flex;
 		flex-wrap: wrap;
 		align-items: center;
 		gap: 0.5rem 1rem;
-		padding-block: 0.75rem;
+		padding-block: 0.5rem;
 		border-bottom: 1px solid var(--line);
+	}
+	.selectable {
+		padding-inline: 2.75rem 0.5rem;
+	}
+	.selected {
+		background: var(--tint);
+	}
+	label {
+		position: absolute;
+		inset-block: 0;
+		inset-inline-start: 0;
+		width: 2.75rem;
+		padding-top: 0.375rem;
+		text-align: center;
+		cursor: pointer;
+	}
+	.to {
+		display: inline-block;
 	}
 	.what {
 		display: grid;

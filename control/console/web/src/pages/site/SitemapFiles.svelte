@@ -7,7 +7,7 @@
 	import Note from '../../parts/Note.svelte';
 	import { day } from '../../text/format';
 	import type { Site } from './site.svelte';
-	import { siteWords as w } from './siteWords';
+	import { siteWords as w } from './words';
 
 	let { site }: { site: Site } = $props();
 

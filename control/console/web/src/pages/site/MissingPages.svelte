@@ -1,21 +1,29 @@
 <script lang="ts">
 	// The paths that a site's origin answers with 404, to redirect them.
-	import { onMount, untrack } from 'svelte';
+	import { untrack } from 'svelte';
 	import { errorMessage } from '../../api/problem';
+	import { route } from '../../app/route.svelte';
 	import { session } from '../../app/session.svelte';
 	import Button from '../../parts/Button.svelte';
 	import Note from '../../parts/Note.svelte';
 	import { escapeControls } from '../../text/format';
 	import MissingPath from './MissingPath.svelte';
-	import { Site } from './site.svelte';
+	import Reasons from './Reasons.svelte';
+	import Selection from './Selection.svelte';
+	import { isReason, Site } from './site.svelte';
 	import SitemapFiles from './SitemapFiles.svelte';
-	import { siteWords as w } from './siteWords';
+	import { siteWords as w } from './words';
 
-	let { domain }: { domain: string } = $props();
+	/** onchange is called when redirects have been made or taken back. */
+	let { domain, onchange }: { domain: string; onchange: () => void } = $props();
 
 	// Listing a large site takes seconds, and rows must not move under a finger, so it is not refreshed unasked.
-	const site = new Site(untrack(() => domain));
-	onMount(() => void site.read());
+	const site = untrack(() => new Site(domain, onchange));
+	const reasons = $derived(route.query.getAll('reason').filter(isReason));
+	$effect(() => {
+		const chosen = reasons;
+		untrack(() => void site.filter(chosen));
+	});
 
 	const { list, last } = $derived({ list: site.list, last: site.last });
 	const mayRedirect = $derived(session.may('redirect-missing-paths'));
@@ -24,14 +32,23 @@
 
 <section>
 	<header>
-		<h2>{w().title(domain)}</h2>
+		<h2>{w().title}</h2>
 		<Button kind="bare" onclick={() => site.read()}>{w().refresh}</Button>
-		{#if list?.sure && mayRedirect}
-			<Button kind="main" onclick={() => site.redirect({ sure: true })}>{w().redirectSure(list.sure)}</Button>
+		{#if site.suggested || site.reasons.includes('none')}
+			<Button icon="download" href={site.tableAddress} download="suodi-missing.csv">{w().save}</Button>
+		{/if}
+		{#if list?.sure && mayRedirect && !site.reasons.length}
+			<Button kind={site.selectedCount ? 'second' : 'main'} onclick={() => site.redirect({ sure: true })}>
+				{w().redirectSure(list.sure)}
+			</Button>
 		{/if}
 	</header>
 	<p class="soft">{w().help}</p>
 	{#if list && mayRedirect}<SitemapFiles {site} />{/if}
+	{#if list?.totals}
+		<Reasons totals={list.totals.reasons ?? []} chosen={reasons} onchoose={(reason) => route.set({ reason })} />
+		{#if list.totals.unsearched}<p class="second">{w().unsearched(list.totals.unsearched)}</p>{/if}
+	{/if}
 	{#if site.progress}<p role="status">{site.progress}</p>{/if}
 	{#if site.error}<Note kind="bad">{errorMessage(site.error)}</Note>{/if}
 	{#if last?.undo}
@@ -47,7 +64,11 @@
 	{#if list}
 		<ul>
 			{#each list.paths ?? [] as missing (missing.path)}
-				<MissingPath {missing} onredirect={mayRedirect ? redirecting(missing.path) : undefined} />
+				<MissingPath
+					{missing}
+					bind:selected={() => site.isSelected(missing), (on) => site.select(missing, on)}
+					onredirect={mayRedirect ? redirecting(missing.path) : undefined}
+				/>
 			{/each}
 		</ul>
 		{#if list.more && site.canShowMore}
@@ -55,30 +76,33 @@
 		{:else if list.more}
 			<p class="soft">{w().tooMany}</p>
 		{:else if !list.paths?.length}
-			<p>{w().none}</p>
+			<p>{site.reasons.length ? w().noneLikeThat : w().none}</p>
 		{/if}
 	{:else if !site.error}
 		<p role="status" class="soft">{w().reading}</p>
 	{/if}
+	{#if site.selectedCount}<Selection {site} />{/if}
 </section>
 
 <style>
 	section {
 		display: grid;
 		grid-template-columns: minmax(0, 1fr);
+		align-content: start;
 		gap: 0.5rem;
-		max-width: 48rem;
-		margin-block: 1rem 2rem;
-		overflow-wrap: anywhere;
+		padding-bottom: 3rem;
 	}
 	header,
 	.made {
 		display: flex;
 		flex-wrap: wrap;
 		align-items: center;
-		gap: 0.5rem 1rem;
+		gap: 0.5rem;
 	}
 	h2 {
 		flex: 1 1 auto;
+	}
+	ul:not(:empty) {
+		border-top: 1px solid var(--line);
 	}
 </style>
