@@ -277,6 +277,11 @@ func frontSite(p *page) {
 	p.fill("Apps that links can open|短链可以打开的应用", "weixin://，Tel:")
 	p.press("In front of a website|放在网站前面")
 	p.fill(origin, "https://127.0.0.1:1")
+	p.press("More servers and paths|更多服务器和路径")
+	p.fill("Further servers|其他服务器", "http://127.0.0.1:2")
+	p.press("Add a path with its own servers|添加单独用服务器的路径")
+	p.fill("Path|路径", "/blog")
+	p.fill("Its servers|它的服务器", "http://127.0.0.1:3")
 	p.fill(headers, "DENY")
 	p.press("Save|保存")
 	p.sees("has no colon|没有冒号")
@@ -286,8 +291,9 @@ func frontSite(p *page) {
 	p.holds("site-" + p.name)
 	p.fill(headers, "X-Frame-Options: DENY")
 	p.press("Save|保存")
-	p.sees("In front of https://127.0.0.1:1|源站 https://127.0.0.1:1")
-	p.press(change)
+	p.press("In front of https://127.0.0.1:1|源站 https://127.0.0.1:1")
+	p.await("the site's servers", `/:1.*:2.*\/blog.*:3/s.test(document.querySelector('main').textContent)`)
+	p.press("Edit the domain|修改域名设置")
 	p.await(
 		"the header",
 		`[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`,

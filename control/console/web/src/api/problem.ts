@@ -45,6 +45,13 @@ export const fieldError = (error: unknown, field: string): string | undefined =>
 	return found && sentence(found);
 };
 
+/** Like fieldError, but also for an item or a part of the field. */
+export function partError(error: unknown, field: string): string | undefined {
+	const isInField = (location = '') => ['.', '['].some((next) => `${location}.`.startsWith(`body.${field}${next}`));
+	const found = (error as Problem | undefined)?.errors?.find((e) => isInField(e.location))?.message;
+	return found && sentence(found);
+}
+
 /** Whether all that is wrong stands at these fields, so that nothing else has to be said. */
 export const onlyAt = (error: unknown, fields: string[]): boolean => {
 	const errors = (error as Problem | undefined)?.errors ?? [];

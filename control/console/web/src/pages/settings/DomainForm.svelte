@@ -108,7 +108,10 @@
 		name="domain {was?.name ?? ''}"
 		bind:values={
 			() => ({ name, fields, zone, fold, main, look, guests, schemes, site }),
-			(draft) => ({ name, fields, zone, fold, main, look, guests, schemes, site } = draft)
+			(draft) => {
+				({ name, fields, zone, fold, main, look, guests, schemes } = draft);
+				site = { ...siteFormOf(was), ...draft.site }; // A draft may be older than some of the fields.
+			}
 		}
 	/>
 	{#if !was}

@@ -1,6 +1,7 @@
 <script lang="ts">
 	import { api, type Domain } from '../../api/client';
 	import { settle } from '../../api/settle';
+	import { route, sitePath } from '../../app/route.svelte';
 	import { catalog, host } from '../../catalog/catalog.svelte';
 	import Button from '../../parts/Button.svelte';
 	import { zoneName } from '../../text/zone';
@@ -14,12 +15,21 @@
 	let edited: Domain | null | undefined = $state.raw();
 	let checked = $state('');
 
-	void read();
+	void read().then(editNamed);
 
 	async function read() {
 		const answer = await settle(api.GET('/v1/domains'));
 		domains = answer.data?.domains ?? domains;
 		error = answer.error;
+	}
+
+	/** A site's page leads here to edit its domain. */
+	function editNamed() {
+		const named = domains?.find(({ name }) => name === route.query.get('domain'));
+		if (named) {
+			route.set({ domain: '' });
+			edited = named;
+		}
 	}
 
 	function saved(name: string) {
@@ -48,7 +58,10 @@
 			<p class="second">
 				{host(domain)} · {zoneName(domain.time_zone)}{domain.page_name ? ` · ${domain.page_name}` : ''}
 			</p>
-			{#if domain.origin}<p class="second">{w().domains.origin(domain.origin)}</p>{/if}
+			{#if domain.origin}<p class="second">
+					<a class="touch" href={sitePath(domain.name)}>{w().domains.origin(domain.origin)}</a>
+				</p>{/if}
+			{#if domain.redirect_to}<p class="second">{w().domains.redirects(domain.redirect_to)}</p>{/if}
 		</div>
 		<Button
 			kind="bare"

@@ -1,9 +1,11 @@
 <script lang="ts">
 	import { untrack } from 'svelte';
-	import { fieldError, hasError } from '../../api/problem';
+	import { fieldError, hasError, partError } from '../../api/problem';
 	import Field from '../../parts/Field.svelte';
 	import Fold from '../../parts/Fold.svelte';
-	import { isSecure, type SiteForm } from './site';
+	import ErrorPage from './ErrorPage.svelte';
+	import PoolFields from './PoolFields.svelte';
+	import { isSecure, serversOf, type SiteForm } from './site';
 	import { siteWords as w } from './siteWords';
 
 	/** The fields that put a domain in front of a website. */
@@ -16,11 +18,19 @@
 	}
 	let { site = $bindable(), wrongHeader = $bindable(), error }: Props = $props();
 
-	let open = $state(untrack(() => site.origin !== '' || site.headers !== ''));
+	let open = $state(untrack(() => !!(site.origin || site.headers || site.redirectTo) || site.httpsOnly));
+	let showsPools = $state(false);
+	let showsDetails = $state(false);
 
 	$effect(() => {
-		if (wrongHeader || hasError(error, '(origin\\w*|headers)')) {
+		if (wrongHeader || hasError(error, '(origin\\w*|\\w*headers|error_page|https_only|redirect_to)')) {
 			open = true;
+		}
+		if (hasError(error, '(origins|origin_host|origin_health|origin_paths)')) {
+			showsPools = true;
+		}
+		if (hasError(error, '(origin_\\w+_seconds|drop_headers|error_page)')) {
+			showsDetails = true;
 		}
 	});
 
@@ -32,7 +42,7 @@
 	}
 </script>
 
-<Fold title={w().title} summary={site.origin} bind:open>
+<Fold title={w().title} summary={site.origin || site.redirectTo} bind:open>
 	<div class="fields">
 		<Field
 			label={w().origin}
@@ -58,15 +68,44 @@
 			/>
 		{/if}
 		{#if site.origin.trim()}
-			<Field
-				label={w().seconds}
-				bind:value={site.seconds}
-				inputmode="numeric"
-				placeholder="60"
-				error={fieldError(error, 'origin_timeout_seconds')}
-			/>
-			<label class="habits"><input type="checkbox" bind:checked={site.habits} />{w().habits}</label>
+			<div class="folds">
+				<Fold title={w().pools} summary={w().serverCount(serversOf(site).length)} bind:open={showsPools}>
+					<PoolFields bind:site {error} />
+				</Fold>
+				<Fold title={w().details} bind:open={showsDetails}>
+					<ErrorPage bind:html={site.errorPage} error={fieldError(error, 'error_page')} />
+					<Field
+						label={w().seconds}
+						bind:value={site.seconds}
+						inputmode="numeric"
+						placeholder="60"
+						error={fieldError(error, 'origin_timeout_seconds')}
+					/>
+					<Field
+						label={w().idleSeconds}
+						bind:value={site.idleSeconds}
+						inputmode="numeric"
+						help={w().idleHelp}
+						error={fieldError(error, 'origin_idle_seconds')}
+					/>
+					<Field
+						label={w().dropped}
+						bind:value={site.dropped}
+						placeholder="X-Powered-By, Server"
+						error={partError(error, 'drop_headers')}
+					/>
+				</Fold>
+			</div>
+			<label><input type="checkbox" bind:checked={site.habits} />{w().habits}</label>
 		{/if}
+		<label><input type="checkbox" bind:checked={site.httpsOnly} />{w().httpsOnly}</label>
+		<Field
+			label={w().redirectTo}
+			bind:value={site.redirectTo}
+			placeholder="https://example.com"
+			help={w().redirectHelp}
+			error={fieldError(error, 'redirect_to')}
+		/>
 		<Field
 			label={w().headers}
 			bind:value={site.headers}
@@ -83,9 +122,19 @@
 <style>
 	.fields {
 		display: grid;
+		grid-template-columns: minmax(0, 1fr);
 		gap: 0.75rem;
 	}
-	.habits {
+	.folds :global(.fold + .fold) {
+		margin-top: -1px;
+	}
+	.folds :global(.inside) {
+		padding-bottom: 1rem;
+	}
+	input {
+		flex: none;
+	}
+	label {
 		display: flex;
 		align-items: center;
 		gap: 0.5rem;
