@@ -8,8 +8,10 @@
 	import Loading from '../../parts/Loading.svelte';
 	import Note from '../../parts/Note.svelte';
 	import State from '../../parts/State.svelte';
+	import { isFailing, serversOf } from '../../subjects/origin/servers';
 	import { moment, number } from '../../text/format';
 	import { alarms, conditionOf, rate, sorted, stateOf, type Edge } from './alarms';
+	import FailingOrigins from './FailingOrigins.svelte';
 	import { measured } from './measured';
 	import { resultsWords as hintWords } from '../../subjects/results/words';
 	import { fleetWords as w } from './words';
@@ -33,6 +35,7 @@
 	let error: unknown = $state.raw();
 
 	const found = $derived(edges && cluster ? alarms(edges, cluster, certificates, gone) : []);
+	const failingServers = $derived([...serversOf(edges ?? []).values()].filter(isFailing));
 	const sum = (of: (edge: Edge) => number) => (edges ?? []).reduce((total, edge) => total + of(edge), 0);
 	const wellEdges = $derived((edges ?? []).filter((e) => stateOf(e) === 'live').length);
 	const nodes = $derived(
@@ -144,8 +147,9 @@
 	</dl>
 
 	<section class="look">
-		{#if found.length + hints.length}
+		{#if found.length + hints.length + failingServers.length}
 			<h2>{w().look}</h2>
+			<FailingOrigins servers={failingServers} />
 			{#each hints as hint (hint.kind)}<Note title={hintWords().hints[hint.kind]?.[0] ?? ''}>
 					{hintWords().hints[hint.kind]?.[1] ?? ''}
 					<a href="/manual/clicks#troubleshooting" target="_blank">{w().manual}</a>
