@@ -4,11 +4,16 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"syscall"
 
 	"github.com/pires/go-proxyproto"
 
+	"suodi/edge/limit"
 	"suodi/edge/site"
 )
+
+// maxSiteUnsent is how many bytes of answers may wait in a visitor's socket, beside those that are on their way.
+const maxSiteUnsent = 64 << 10
 
 // siteConn is a connection that has moved to the door for sites. If it is encrypted, net/http does not know.
 type siteConn struct {
@@ -64,6 +69,14 @@ func (c *siteConn) detach() error {
 		return layer.Detach()
 	}
 	return nil
+}
+
+// limitUnsent keeps the system from holding megabytes for a visitor who reads slowly. They would count as the edge's
+// memory, and copying them as its time.
+func (c *siteConn) limitUnsent() {
+	if socket, found := layerOf[syscall.Conn](c.Conn); found {
+		limit.Unsent(socket, maxSiteUnsent)
+	}
 }
 
 // layerOf returns the outermost of the layers of a connection that has some methods.

@@ -106,6 +106,7 @@ func (d *siteDoor) take(conn *siteConn) {
 		_ = conn.Close() // the visitor has gone
 		return
 	}
+	conn.limitUnsent()
 	select {
 	case d.listener.conns <- conn:
 	case <-d.listener.closed:

@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"syscall"
 	"time"
 
 	"suodi/edge/wire"
@@ -102,6 +103,14 @@ func (c *Conn) CloseWrite() error {
 		return d.CloseWrite()
 	}
 	return c.wrap("close", errors.ErrUnsupported)
+}
+
+// SyscallConn returns the socket of a connection that is detached.
+func (c *Conn) SyscallConn() (syscall.RawConn, error) {
+	if d := c.detached.Load(); d != nil {
+		return d.SyscallConn()
+	}
+	return nil, c.wrap("control", errors.ErrUnsupported)
 }
 
 // release gives up the socket of a connection that is being detached, once the kernel has no request for it. The
