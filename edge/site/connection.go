@@ -35,6 +35,7 @@ type connection struct {
 	heads      *bytes.Buffer // what has arrived while the head of the answer is awaited; nil afterwards
 	hasWritten atomic.Bool
 	isBroken   atomic.Bool           // writing has failed
+	wasReset   atomic.Bool           // that was because the server has reset the connection before it had ended its side
 	cause      atomic.Pointer[error] // why the edge has closed it; nil: it has not, or not for a failure
 }
 
@@ -68,6 +69,7 @@ func (c *connection) Write(p []byte) (int, error) {
 	if err != nil {
 		c.hasWritten.Store(hadWritten || n > 0)
 		c.isBroken.Store(true)
+		c.wasReset.CompareAndSwap(false, errors.Is(err, syscall.ECONNRESET))
 	}
 	return n, err
 }
@@ -79,6 +81,14 @@ func (c *connection) ReadFrom(body io.Reader) (int64, error) {
 
 // close closes the socket. It may be called at any time, from any goroutine.
 func (c *connection) close() { _ = c.socket.Close() } // nothing that was written waits for it
+
+// closeInTurn closes the socket once one of some turns is free. Closing waits until the request has woken up, so when
+// thousands of visitors leave at once, only a few of their requests compete with others for the processor.
+func (c *connection) closeInTurn(turns chan struct{}) {
+	turns <- struct{}{}
+	defer func() { <-turns }()
+	c.close()
+}
 
 // abort closes the socket for a reason.
 func (c *connection) abort(cause error) {

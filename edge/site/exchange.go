@@ -35,11 +35,15 @@ type exchange struct {
 	connection *connection
 	idle       *idleList     // gets the connection afterwards; nil: it is closed
 	idleTime   time.Duration // for which it may then be kept at most
+	turns      chan struct{} // for closing it when the request ends early
+	// acknowledged is how many bytes the server had before this request; 0: it is not known. See hasCrossed.
+	acknowledged uint64
 
 	keep      func() bool // keeps the end of the request from closing the connection, unless that has happened
 	sent      chan error  // has the result of sending a request with a body; nil: it has none
 	wanted    chan bool   // tells a body whether it is wanted; nil: the server was not asked
 	hasAnswer bool        // some of an answer has arrived
+	isSent    bool        // the server may have got some of a request that has failed
 
 	body       io.Reader
 	answered   time.Time
@@ -51,13 +55,15 @@ type exchange struct {
 // begin sends a request and returns the head of its answer. The connection is closed if that fails.
 func (x *exchange) begin(request *http.Request) (*http.Response, error) {
 	c := x.connection
-	x.keep = context.AfterFunc(request.Context(), c.close)
+	x.keep = context.AfterFunc(request.Context(), func() { c.closeInTurn(x.turns) })
 	c.hasWritten.Store(false)
 	x.send(request)
 	response, err := x.readHead(request)
 	x.tellBody(err == nil && response.StatusCode < http.StatusMultipleChoices)
 	if err != nil {
+		hasCrossed := x.hasCrossed(err)
 		x.release(false)
+		x.isSent = c.hasWritten.Load() && !hasCrossed
 		if cause := c.cause.Load(); cause != nil {
 			return nil, *cause
 		}
@@ -192,7 +198,7 @@ func (x *exchange) release(isComplete bool) {
 	c := x.connection
 	x.isReleased = true
 	isOpen := x.keep()
-	if !isOpen || !isComplete || !x.isReusable || x.idle == nil || !x.awaitSent() {
+	if !isOpen || !isComplete || !x.isReusable || x.idle == nil || !x.isWhollySent() {
 		c.close()
 		return
 	}
@@ -200,16 +206,23 @@ func (x *exchange) release(isComplete bool) {
 	x.idle.put(c)
 }
 
-// awaitSent reports whether all of the request has been sent.
-func (x *exchange) awaitSent() bool {
+// isWhollySent reports whether all of the request has been sent.
+func (x *exchange) isWhollySent() bool {
+	isOver, err := x.awaitSending()
+	return isOver && err == nil && !x.connection.isBroken.Load()
+}
+
+// awaitSending waits a little until the body, if there is one, is no longer being sent, and returns how that has ended.
+// It may be called once.
+func (x *exchange) awaitSending() (isOver bool, err error) {
 	if x.sent == nil {
-		return !x.connection.isBroken.Load()
+		return true, nil
 	}
 	select {
 	case err := <-x.sent:
-		return err == nil
+		return true, err
 	case <-time.After(sentTimeout):
-		return false
+		return false, nil
 	}
 }
 

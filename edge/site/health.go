@@ -71,7 +71,7 @@ func (s *server) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x := &exchange{connection: c}
+	x := &exchange{connection: c, turns: s.proxy.closing}
 	response, err := x.begin(pool.checkRequest().WithContext(ctx))
 	if err != nil && ctx.Err() != nil {
 		return errOriginSilent

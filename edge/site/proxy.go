@@ -19,6 +19,9 @@ import (
 // DefaultVisitorTimeout is the default of Config.VisitorTimeout.
 const DefaultVisitorTimeout = time.Minute
 
+// closingTurns is how many requests whose visitors have left are ended at a time.
+const closingTurns = 4
+
 // Config configures a Proxy; zero means the default.
 type Config struct {
 	// Private are the networks beside the public internet in which origins may be; default none.
@@ -70,6 +73,7 @@ type Proxy struct {
 	metrics  *metrics
 	shares   shares
 	open     atomic.Int64   // requests
+	closing  chan struct{}  // has the turns of closeInTurn
 	checking sync.WaitGroup // the goroutines that check servers
 
 	origins atomic.Pointer[map[string]*origin] // by domain; the map is immutable
@@ -85,6 +89,7 @@ func New(config Config) *Proxy {
 		config:   config,
 		errorLog: slog.NewLogLogger(config.Logger.Handler(), slog.LevelDebug),
 		metrics:  newMetrics(),
+		closing:  make(chan struct{}, closingTurns),
 		shares:   shares{maxOpen: int64(config.MaxOpen), memory: config.Memory},
 	}
 	p.shares.measure(time.Now())

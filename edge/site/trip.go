@@ -47,11 +47,14 @@ func (t *trip) send(request *http.Request) (*http.Response, error) {
 
 // attempt sends a request to the current server.
 func (t *trip) attempt(request *http.Request) (*http.Response, setback) {
-	x := &exchange{idle: t.idleList(), idleTime: t.pool.origin.idleTime}
+	x := &exchange{idle: t.idleList(), idleTime: t.pool.origin.idleTime, turns: t.server.proxy.closing}
 	if !t.needsFresh {
 		x.connection = x.idle.take()
 	}
 	wasKept := x.connection != nil
+	if wasKept && !t.isIdempotent {
+		x.acknowledged = x.connection.delivery().acknowledged
+	}
 	if !wasKept {
 		var err error
 		if x.connection, err = t.connect(request); err != nil {
@@ -66,7 +69,7 @@ func (t *trip) attempt(request *http.Request) (*http.Response, setback) {
 	t.watchdog.awaitHead(x.connection)
 	response, err := x.begin(request)
 	t.watchdog.endAttempt(err == nil)
-	return response, setback{err: err, isSent: x.connection.hasWritten.Load(), hasAnswer: x.hasAnswer, wasKept: wasKept}
+	return response, setback{err: err, isSent: x.isSent, hasAnswer: x.hasAnswer, wasKept: wasKept}
 }
 
 // idleList returns the connections to the current server that the request may use.

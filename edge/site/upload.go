@@ -13,7 +13,7 @@ import (
 // destroy the answer on its way.
 const lingerTimeout = time.Second
 
-// maxKept is the longest body, in bytes, that is kept while it is sent, so that an idempotent request can be repeated.
+// maxKept is the longest body, in bytes, that is kept while it is sent, so that its request can be repeated.
 const maxKept = 32 << 10
 
 var errUploadEnded = errors.New("the body is no longer there")
@@ -35,7 +35,7 @@ type upload struct {
 
 func newUpload(request *http.Request, watchdog *watchdog) *upload {
 	isShort := request.ContentLength > 0 && request.ContentLength <= maxKept
-	return &upload{body: request.Body, watchdog: watchdog, isKept: isShort && isIdempotent(request.Method)}
+	return &upload{body: request.Body, watchdog: watchdog, isKept: isShort}
 }
 
 // isSpent reports whether there is an upload that cannot be read from its start again. It may be nil.

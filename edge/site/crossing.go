@@ -1,0 +1,44 @@
+package site
+
+import (
+	"errors"
+	"io"
+	"time"
+)
+
+// A server may close an idle connection while a request is on its way to it. TCP can prove that the two have crossed:
+// the server has ended its side, has acknowledged none of the request, and has then refused it with a reset. Such a
+// request has reached no application, so it counts as not sent.
+
+const (
+	// The reset follows the server's end by a round trip at most. It is awaited for resetTimeout.
+	resetTimeout = 250 * time.Millisecond
+	resetPoll    = 2 * time.Millisecond
+)
+
+// delivery is what the system knows of the bytes that were written to a connection.
+type delivery struct {
+	acknowledged uint64 // 0: it is not known
+	isReset      bool
+}
+
+// hasCrossed reports whether a request without an answer has crossed the end of its connection. The failure is that of
+// reading.
+func (x *exchange) hasCrossed(failure error) bool {
+	c := x.connection
+	isEnded := errors.Is(failure, io.EOF) || errors.Is(failure, io.ErrUnexpectedEOF)
+	if x.acknowledged == 0 || x.hasAnswer || !isEnded {
+		return false
+	}
+	// After a reset without an end, the server may have read some. Only the first call on the socket learns of it.
+	if isOver, _ := x.awaitSending(); !isOver || c.wasReset.Load() {
+		return false
+	}
+	for began := time.Now(); time.Since(began) < resetTimeout; time.Sleep(resetPoll) {
+		known := c.delivery()
+		if known.acknowledged != x.acknowledged || known.isReset {
+			return known.acknowledged == x.acknowledged
+		}
+	}
+	return false
+}
