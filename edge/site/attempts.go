@@ -3,6 +3,7 @@ package site
 import (
 	"context"
 	"errors"
+	"net"
 	"slices"
 	"syscall"
 	"time"
@@ -18,6 +19,8 @@ const (
 	connectTimeout, hastyTimeout = 10 * time.Second, 3 * time.Second
 	// maxSends is how often servers may get one request, which may be what makes them fail.
 	maxSends = 3
+	// maxMisses is how often one request waits in vain for a connection.
+	maxMisses = 3
 	// A request that waits for a restart tries again after a delay that doubles from firstDelay to maxDelay.
 	firstDelay, maxDelay = 25 * time.Millisecond, 400 * time.Millisecond
 )
@@ -57,6 +60,7 @@ type attempts struct {
 
 	tried       serverSet
 	sends       int
+	misses      int
 	hasTimedOut bool
 	firstFailed time.Time
 	delay       time.Duration
@@ -112,14 +116,10 @@ func (a *attempts) next(ctx context.Context, failed setback) (found bool) {
 	isSilent := errors.Is(failed.err, errOriginSilent)
 	isStale := failed.wasKept && !failed.hasAnswer && !isSilent
 	if !isStale {
-		a.blame(failed.err)
-		a.tried = a.tried.with(a.position)
-	}
-	if failed.isSent && !isStale {
-		a.sends++
+		a.note(failed)
 	}
 	isSafe := !failed.hasAnswer && !failed.isSpent && (a.isIdempotent || !failed.isSent)
-	if !isSafe || a.sends >= maxSends || isSilent && a.hasTimedOut {
+	if !isSafe || a.sends >= maxSends || a.misses >= maxMisses || isSilent && a.hasTimedOut {
 		return false
 	}
 	a.hasTimedOut = a.hasTimedOut || isSilent
@@ -131,10 +131,17 @@ func (a *attempts) next(ctx context.Context, failed setback) (found bool) {
 	return a.moveOn() || a.awaitRestart(ctx, failed.err) && a.moveOn()
 }
 
-// blame tells the current server of a failure. One that came after connecting may be that of a single page.
-func (a *attempts) blame(failure error) {
-	if errors.Is(failure, errUnreachable) {
-		a.server.leaveOut(outageUnreachable, failure)
+// note counts a failure, and tells the current server. One that came after connecting may be that of a single page.
+func (a *attempts) note(failed setback) {
+	a.tried = a.tried.with(a.position)
+	if failed.isSent {
+		a.sends++
+	}
+	if network, isNetwork := errors.AsType[net.Error](failed.err); isNetwork && network.Timeout() {
+		a.misses++
+	}
+	if errors.Is(failed.err, errUnreachable) {
+		a.server.leaveOut(outageUnreachable, failed.err)
 	} else {
 		a.server.suspect()
 	}
@@ -146,11 +153,11 @@ func (a *attempts) moveOn() (found bool) {
 	if a.firstFailed.IsZero() {
 		a.firstFailed = time.Now()
 	}
-	position := a.pool.pick(a.tried)
+	position, failing := a.pool.pick(a.tried), time.Since(a.firstFailed)
 	if position < 0 {
 		return false
 	}
-	isLate := a.hasTimedOut || time.Since(a.firstFailed) >= max(a.restartWait+maxDelay, hastyTimeout)
+	isLate := a.hasTimedOut || failing >= max(a.restartWait+maxDelay, hastyTimeout)
 	if isLate && a.pool.servers[position].outage.Load().isConfirmed() {
 		return false
 	}

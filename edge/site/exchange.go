@@ -74,8 +74,6 @@ func (x *exchange) begin(request *http.Request) (*http.Response, error) {
 	response.Body = x
 	if response.StatusCode == http.StatusSwitchingProtocols {
 		response.Body = upgraded{x}
-	} else if x.body == http.NoBody {
-		x.release(true)
 	}
 	return response, nil
 }
@@ -189,7 +187,7 @@ func (x *exchange) Read(p []byte) (int, error) {
 // Close implements io.Closer. Unlike net/http's, it does not read the rest.
 func (x *exchange) Close() error {
 	if !x.isReleased {
-		x.release(false)
+		x.release(x.body == http.NoBody)
 	}
 	return nil
 }

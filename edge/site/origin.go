@@ -80,14 +80,12 @@ func (p *Proxy) newPool(o *origin, settings *feedpb.Pool, before *pool) *pool {
 
 // endpointSettings returns those of a server in a pool. The site's name for TLS is meant for its own pool.
 func (o *origin) endpointSettings(pool *feedpb.Pool, address string) endpointSettings {
-	asked := url.URL{Host: pool.GetHost()}
-	settings := endpointSettings{url: address, tlsName: asked.Hostname(), ca: o.site.Origin.GetCa()}
+	ca := o.site.Origin.GetCa()
 	if pool.GetPath() == "" {
-		settings.tlsName = cmp.Or(o.site.Origin.GetTlsName(), settings.tlsName)
-	} else {
-		settings.addsCA = true
+		return endpointSettings{url: address, tlsName: o.site.Origin.GetTlsName(), ca: ca}
 	}
-	return settings
+	asked := url.URL{Host: pool.GetHost()}
+	return endpointSettings{url: address, tlsName: asked.Hostname(), ca: ca, addsCA: true}
 }
 
 // poolAt returns the pool with exactly a path; nil if there is none.
