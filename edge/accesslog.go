@@ -3,11 +3,9 @@ package edge
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,11 +13,12 @@ import (
 	"suodi/edge/answer"
 )
 
-// accessLog writes a line of JSON for a sample of visits. Visits queue lines
+// accessLog writes a line for a sample of visits. Visits queue lines
 // and never wait: lines that the file cannot take in time are dropped and
 // counted.
 type accessLog struct {
 	name    string
+	format  func(*answer.LogLine) []byte
 	lines   chan []byte
 	dropped atomic.Uint64
 
@@ -29,11 +28,14 @@ type accessLog struct {
 	held   uint64 // lines in buffer
 }
 
-func openAccessLog(name string) (*accessLog, error) {
+func openAccessLog(name, format string) (*accessLog, error) {
 	if name == "" {
 		return nil, nil
 	}
-	l := &accessLog{name: name, lines: make(chan []byte, 4096)}
+	l := &accessLog{name: name, format: asJSON, lines: make(chan []byte, 4096)}
+	if format == AccessCombined {
+		l.format = asCombined
+	}
 	return l, l.reopen()
 }
 
@@ -128,12 +130,8 @@ func (l *accessLog) lose() {
 
 // Record implements answer.AccessLog.
 func (l *accessLog) Record(line *answer.LogLine) {
-	data, err := json.Marshal(line)
-	if err != nil {
-		data = []byte(strconv.Quote(err.Error()))
-	}
 	select {
-	case l.lines <- append(data, '\n'):
+	case l.lines <- append(l.format(line), '\n'):
 	default:
 		l.dropped.Add(1)
 	}

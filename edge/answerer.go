@@ -29,6 +29,7 @@ func (s *Server) newAnswerer() *answer.Answerer {
 		Classifier:     s.classifier,
 		Supply:         s.supply,
 		LogEvery:       s.config.AccessSample,
+		LogAddresses:   s.config.AccessAddresses,
 		Proxies:        s.config.Proxies,
 		ProxyProtocol:  s.config.ProxyProtocol,
 		Rate:           s.config.Rate,

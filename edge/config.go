@@ -90,8 +90,11 @@ type Config struct {
 	// reloaded when it is replaced. Empty: countries are unknown.
 	CountryDB string
 
-	AccessLog    string // file for one line of JSON per visit; "-": standard output; empty: none
+	AccessLog    string // file for one line per visit; "-": standard output; empty: none
 	AccessSample int    // log one visit in this many; default 1
+	AccessFormat string // AccessJSON, which is the default, or AccessCombined
+	// AccessAddresses logs visitors' whole addresses; by default only their networks are.
+	AccessAddresses bool
 
 	// Clicks are visits that are counted and reported to the control plane. ClickBytes is
 	// the most disk space they may take; default 1 GiB. Visits from Uncounted networks are
@@ -179,6 +182,9 @@ func (c Config) validate() error {
 	}
 	if c.IOUring != IOUringAuto && c.IOUring != IOUringOn && c.IOUring != IOUringOff {
 		return fmt.Errorf("io_uring: %q: must be auto, on or off", c.IOUring)
+	}
+	if c.AccessFormat != "" && c.AccessFormat != AccessJSON && c.AccessFormat != AccessCombined {
+		return fmt.Errorf("access-format: %q: must be json or combined", c.AccessFormat)
 	}
 	if c.IdleTimeout < 0 {
 		return fmt.Errorf("idle-timeout: %s: must be positive, or 0 for the default", c.IdleTimeout)

@@ -85,6 +85,10 @@ func readHead(request *answer.Request, head *fasthttp.RequestHeader) {
 	request.Host = head.Host()
 	request.Target = head.RequestURI()
 	request.Unsupported = !bytes.HasPrefix(head.Protocol(), []byte("HTTP/1."))
+	request.Protocol = ""
+	if !head.IsHTTP11() {
+		request.Protocol = string(head.Protocol())
+	}
 	headers := request.Headers[:0]
 	for name, value := range head.All() {
 		headers = append(headers, answer.Header{Name: name, Value: value})

@@ -43,6 +43,7 @@ func (v *siteVisit) readHead(conn *siteConn) {
 		Host:        keep(r.Host),
 		Target:      keep(r.RequestURI),
 		Headers:     make([]answer.Header, 0, len(r.Header)),
+		Protocol:    r.Proto,
 		Unsupported: r.ProtoMajor != 1 && !conn.isTLS,
 		Peer:        limit.AddressOf(conn.RemoteAddr()),
 		TLS:         conn.isTLS,

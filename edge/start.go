@@ -165,7 +165,7 @@ func (s *Server) openData() (err error) {
 // openServices opens what connections need: their limits, the access log, certificates and the console's proxy.
 func (s *Server) openServices() (err error) {
 	s.connections = limit.NewConnections(s.config.Connections, s.config.ConnectionsPerAddress, s.isProxy)
-	s.log, err = openAccessLog(s.config.AccessLog)
+	s.log, err = openAccessLog(s.config.AccessLog, s.config.AccessFormat)
 	if err != nil {
 		return err
 	}

@@ -33,6 +33,8 @@ type Config struct {
 
 	AccessLog AccessLog // nil: visits are not logged
 	LogEvery  int       // one visit in this many is logged; default 1
+	// LogAddresses puts visitors' whole addresses into the log, beside their networks.
+	LogAddresses bool
 
 	// Proxies are the networks that are trusted to report a visitor's address in X-Forwarded-For. ProxyProtocol says
 	// that they report it to the door instead, so that Request.Peer is the visitor's. By default there are none.

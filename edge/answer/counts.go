@@ -42,7 +42,7 @@ func (v *visit) count() {
 // Counts is what metrics say about the visits since the Answerer was made.
 type Counts struct {
 	Visits     uint64
-	Failures   uint64            // visits that were not served because of the edge
+	Failures   uint64            // visits that were not served because of the edge, or of an origin
 	ByOutcome  map[string]uint64 // has every outcome, such as redirected or not_found
 	ByPlatform map[string]uint64 // by the id of the most specific platform; has only those that were seen
 	Redirects  Histogram
@@ -62,6 +62,7 @@ func (a *Answerer) Counts() Counts {
 		redirects = append(redirects, &counters.redirects)
 		others = append(others, &counters.others)
 	}
+	counts.Failures = a.failedPassages.Load()
 	counts.Redirects = histogramOf(redirects)
 	counts.Others = histogramOf(others)
 	for result := outcomeRedirected; result < outcomeCount; result++ {

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 )
@@ -20,6 +21,20 @@ type LogLine struct {
 	Referrer  string `json:"referrer,omitempty"`
 	Source    string `json:"source,omitempty"` // where the link was posted, as a QR code names it
 	Sample    uint64 `json:"sample"`           // how many visits the line stands for
+
+	Address  string  `json:"address,omitempty"` // the visitor's whole address, only with Config.LogAddresses
+	Protocol string  `json:"protocol"`
+	Bytes    int64   `json:"bytes"`   // of the body
+	Seconds  float64 `json:"seconds"` // from the request's head to the answer or, if it is an origin's, to its end
+
+	// These are from Account.
+	OriginServer  string  `json:"origin_server,omitempty"`
+	OriginStatus  int     `json:"origin_status,omitempty"`
+	OriginSeconds float64 `json:"origin_seconds,omitempty"`
+
+	// At is Time, for other formats.
+	At       time.Time `json:"-"`
+	received time.Time // by this machine's clock
 }
 
 // log writes the visit to the access log if it is in the sample.
@@ -29,8 +44,13 @@ func (v *visit) log() {
 		return
 	}
 	var room [maxSource]byte
+	now := v.answerer.now().UTC()
 	line := LogLine{
-		Time:      v.answerer.now().UTC().Format(time.RFC3339Nano),
+		At:        now,
+		received:  v.request.Received,
+		Protocol:  cmp.Or(v.request.Protocol, "HTTP/1.1"),
+		Bytes:     bytesSent(v.request, v.response),
+		Time:      now.Format(time.RFC3339Nano),
 		Host:      string(v.request.Host),
 		Method:    string(v.request.Method),
 		Path:      string(v.request.Target),
@@ -45,6 +65,9 @@ func (v *visit) log() {
 	if v.client().IsValid() {
 		line.Network = networkOf(v.client()).String()
 	}
+	if v.client().IsValid() && v.config.LogAddresses {
+		line.Address = v.client().String()
+	}
 	if v.routing != nil {
 		line.Platform = v.routing.PlatformID(v.slot.Visit.Platform)
 	}
@@ -52,7 +75,25 @@ func (v *visit) log() {
 		v.response.Passage.line = &line
 		return
 	}
-	v.config.AccessLog.Record(&line)
+	v.answerer.record(&line)
+}
+
+// record writes a line whose request has been answered.
+func (a *Answerer) record(line *LogLine) {
+	if !line.received.IsZero() {
+		line.Seconds = secondsOf(time.Since(line.received))
+	}
+	a.config.AccessLog.Record(line)
+}
+
+func secondsOf(d time.Duration) float64 { return float64(d.Microseconds()) / 1e6 }
+
+// bytesSent returns the size of the body that goes out with one of the edge's own answers.
+func bytesSent(request *Request, response *Response) int64 {
+	if string(request.Method) == methodHead {
+		return 0
+	}
+	return int64(len(response.Body))
 }
 
 // networkOf truncates an address to the part that logs and samples keep: 24 bits of IPv4, 48 of IPv6.

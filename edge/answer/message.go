@@ -24,6 +24,8 @@ type Request struct {
 	// ReadBody, if it is not nil, reads the Body when a visit needs it. It may wait. A door that streams bodies to
 	// origins sets it in place of Body.
 	ReadBody func() []byte
+	// Protocol is for the log, such as HTTP/2.0; empty: HTTP/1.1.
+	Protocol string
 	// Unsupported says that the door does not speak the request's protocol, which is answered with 400.
 	Unsupported bool
 

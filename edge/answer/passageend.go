@@ -14,29 +14,41 @@ type Account struct {
 	OriginTime   time.Duration // from the first attempt until the head of its answer, or the failure
 }
 
-// EndPassage writes a passed request to the access log, with the status that the visitor got.
+// EndPassage counts a passed request and writes it to the access log, with the status that the visitor got.
 func (a *Answerer) EndPassage(passage *Passage, status int) {
-	if passage.line != nil {
-		passage.line.Status = status
-		a.config.AccessLog.Record(passage.line)
+	if status >= statusInternalError {
+		a.failedPassages.Add(1)
 	}
+	line := passage.line
+	if line == nil {
+		return
+	}
+	account := &passage.Account
+	line.Status, line.Bytes = status, account.Bytes
+	line.OriginServer, line.OriginStatus = account.Server, account.OriginStatus
+	line.OriginSeconds = secondsOf(account.OriginTime)
+	a.record(line)
 }
 
 // ShowNotPassed turns a response with a Passage into a page with a status, because there is no answer of the origin.
 // It ends the passage, and reads neither links nor filters.
 func (a *Answerer) ShowNotPassed(request *Request, response *Response, status int) {
-	a.EndPassage(&response.Passage, status)
-	site := response.Passage.domain
-	kind := page.OriginDown
-	if status < statusInternalError {
-		kind = page.BadRequest
-	}
+	passage := response.Passage
+	site := passage.domain
 	response.reset()
-	a.render(response, kind, &page.Data{Lang: page.Language(request.header("Accept-Language")), Brand: site.brand})
+	data := &page.Data{Lang: page.Language(request.header("Accept-Language")), Brand: site.brand}
+	switch {
+	case status < statusInternalError:
+		a.render(response, page.BadRequest, data)
+	case !site.showErrorPage(response):
+		a.render(response, page.OriginDown, data)
+	}
 	response.Status = status
 	for _, header := range site.headers {
 		if !header.isForCaches && response.Field(header.name) == nil {
 			response.add(header.name, header.value)
 		}
 	}
+	passage.Account.Bytes = bytesSent(request, response)
+	a.EndPassage(&passage, status)
 }

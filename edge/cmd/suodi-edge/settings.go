@@ -51,11 +51,13 @@ type settings struct {
 	ConnectionsPerAddress int
 	Connections           int
 
-	IOUring      string
-	GoFilters    bool
-	CountryDB    string
-	AccessLog    string
-	AccessSample int
+	IOUring         string
+	GoFilters       bool
+	CountryDB       string
+	AccessLog       string
+	AccessSample    int
+	AccessFormat    string
+	AccessAddresses bool
 
 	Clicks     bool
 	ClicksDisk int
@@ -157,6 +159,8 @@ func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 		Clicks:      true,
 		PostQuantum: true,
 		ClicksDisk:  1024,
+
+		AccessFormat: edge.AccessJSON,
 	}
 	flags := flag.NewFlagSet("suodi-edge", flag.ContinueOnError)
 	flags.SetOutput(stderr)
@@ -275,9 +279,13 @@ func parse(args []string, stdout, stderr io.Writer) (*settings, error) {
 		&s.AccessLog,
 		"access-log",
 		s.AccessLog,
-		"`file` to log visits to, as one line of JSON each; reopened on SIGHUP; - for standard output, empty for none",
+		"`file` to log visits to, a line each; reopened on SIGHUP; - for standard output, empty for none",
 	)
 	flags.IntVar(&s.AccessSample, "access-sample", s.AccessSample, "log one visit in `n`; 0 for every visit")
+	flags.StringVar(&s.AccessFormat, "access-format", s.AccessFormat,
+		"`format` of the access log: json, or combined as nginx and Apache write it")
+	flags.BoolVar(&s.AccessAddresses, "access-addresses", s.AccessAddresses,
+		"log visitors' whole addresses, which are personal data, and not only their networks")
 	flags.BoolVar(&s.Clicks, "clicks", s.Clicks, "count visits for link statistics; --clicks=false turns this off")
 	flags.IntVar(
 		&s.ClicksDisk,
@@ -370,6 +378,8 @@ func (s *settings) config(logger *slog.Logger) (edge.Config, error) {
 		CountryDB:             s.CountryDB,
 		AccessLog:             s.AccessLog,
 		AccessSample:          s.AccessSample,
+		AccessFormat:          s.AccessFormat,
+		AccessAddresses:       s.AccessAddresses,
 		PostQuantumOff:        !s.PostQuantum,
 		ClicksOff:             !s.Clicks,
 		ClickBytes:            int64(s.ClicksDisk) << 20,
