@@ -32,6 +32,7 @@ var _ interface {
 	feed.ClickWaiter
 	feed.AddressTrier
 	feed.Supplier
+	feed.Passer
 } = (*reporter)(nil)
 
 // Boot implements feed.Reporter.
@@ -142,3 +143,6 @@ func (r *reporter) WaitingClicks(ctx context.Context, subjects []shared.Subject)
 
 // Workers implements feed.Supplier.
 func (r *reporter) Workers() []*feedpb.WorkerReport { return r.server.supply.Reports() }
+
+// OriginServers implements feed.Passer.
+func (r *reporter) OriginServers() []*feedpb.OriginServer { return r.server.origins.Servers() }

@@ -112,6 +112,17 @@ var alerts = []alert{
 		summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} of its visits with a server error",
 	},
 	{
+		name: "SuodiOriginDown", severity: "ticket", wait: "2m", run: "suodi fleet",
+		when:    `min by (domain, path, server) (suodi_edge_origin_server_up) == 0`,
+		summary: "edges leave out the server {{ $labels.server }} of {{ $labels.domain }}{{ $labels.path }}",
+	},
+	{
+		name: "SuodiSiteFails", severity: "page", wait: "1m", run: "suodi fleet",
+		when: `sum by (domain) (rate(suodi_edge_origin_requests_total{result!~"[1-4]xx|bad_request|visitor_left"}[4m]))` +
+			` / sum by (domain) (rate(suodi_edge_origin_requests_total[4m])) > 0.05`,
+		summary: "{{ $value | humanizePercentage }} of the requests for pages of {{ $labels.domain }} fail",
+	},
+	{
 		name: "SuodiVisitsSlow", severity: "page", wait: "5m", run: "suodi fleet",
 		when:    `histogram_quantile(0.99, sum by (le) (rate(suodi_edge_visit_seconds_bucket{answer="redirected"}[5m]))) > 0.05`,
 		summary: "one redirect in a hundred takes more than {{ $value | humanizeDuration }}",
