@@ -107,6 +107,10 @@ func (v *visit) showChosenRefusal(kind page.Kind) flow {
 	if kind == page.Maintenance {
 		v.response.add(fieldRetryAfter, maintenanceRetry)
 	}
+	if kind == page.Maintenance && v.domain.showErrorPage(v.response) {
+		v.response.Status, v.outcome = page.Status(kind), outcomeRefused
+		return stop
+	}
 	data := page.Data{Lang: v.language()}
 	data.Reason = reasonIn(v.verdictCode().Text, data.Lang)
 	return v.show(kind, outcomeRefused, &data)

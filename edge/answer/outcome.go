@@ -36,6 +36,7 @@ const (
 	outcomeGroupCode // a group's code on that page, or a later step of it
 	outcomeLinkPage  // a page of links
 	outcomePassed    // to the origin of a site
+	outcomeMoved     // the whole domain leads to another
 	outcomeCount
 )
 
@@ -71,6 +72,7 @@ var outcomeNames = [outcomeCount]string{
 	outcomeGroupCode:  "group_code",
 	outcomeLinkPage:   "link_page",
 	outcomePassed:     "passed",
+	outcomeMoved:      "moved",
 }
 
 func (o outcome) String() string { return outcomeNames[o] }

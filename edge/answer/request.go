@@ -25,7 +25,7 @@ func (v *visit) readKey() flow {
 	case methodPost:
 		v.post = true
 	default:
-		if string(request.Method) == methodConnect || !v.routing.IsSite(request.Host) {
+		if string(request.Method) == methodConnect || !v.takesAnyMethod() {
 			return v.refuseMethod()
 		}
 		v.post = true
@@ -47,8 +47,11 @@ func (v *visit) readKey() flow {
 		return v.showUnavailable(outcomeEmptyEdge)
 	}
 	v.domain = v.routing.domainOf(host)
+	if v.domain.movedTo != nil && v.hasMoved(host) {
+		return v.redirectForGood(string(v.domain.movedTo.url), outcomeMoved)
+	}
 	if v.domain.httpsUntil != 0 && v.needsHTTPS(host) {
-		return v.redirectToHTTPS(host)
+		return v.redirectForGood("https://"+string(host)+v.httpsPort(), outcomeToHTTPS)
 	}
 	path, query := cutAt(request.Target, '?')
 	if query != nil {

@@ -3,6 +3,7 @@ package answer
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"time"
 
 	"suodi/control/protocol/feed/feedpb"
@@ -40,6 +41,7 @@ type domain struct {
 	hasPrefixes bool           // some of its links answer paths below their slugs
 	forms       *link.Forms    // of its old addresses; nil: it has none
 	httpsUntil  int64          // as in Domain
+	movedTo     *move          // nil: it answers its own paths
 	site        *Site          // nil: it has no origin
 	isLiteral   bool           // it is a site on which a path means what it says, without the habits of short links
 	headers     []domainHeader // added to all answers
@@ -124,6 +126,10 @@ func newDomain(given Domain) (d *domain, err error) {
 		forms:       link.NewForms(message.GetAddressForms()),
 		httpsUntil:  given.HTTPSUntil,
 	}
+	if message.GetHttpsOnly() {
+		d.httpsUntil = math.MaxInt64
+	}
+	d.movedTo = moveTo(safeURL("redirect", message.GetRedirectTo()))
 	if origin := message.GetOrigin(); origin != nil {
 		d.site = &Site{Domain: given.Name, Origin: origin}
 		d.isLiteral = !origin.GetShortLinkHabits()

@@ -14,7 +14,8 @@ import (
 //	405  a method that the path does not support            refuseMethod
 //	400  a malformed host or path; 414: a target too long   showBadRequest
 //	503  no data yet, a damaged record, or too much to do   showUnavailable
-//	301  HTTP for a domain with a certificate; 308 for POST redirectToHTTPS
+//	301  a domain that leads to another; 308 for POST       redirectForGood
+//	     the same for HTTP where there is to be HTTPS
 //	     no link or rule on a site: the origin's status     passToOrigin
 //	404  an unknown slug, or the bare domain                showNotFound, showPage
 //	302  the same, or an ended link, if there is a fallback redirectToFallback
@@ -108,14 +109,13 @@ func (v *visit) redirectToFallback(url []byte, result outcome) flow {
 	return v.sendRedirect(statusFound, url, result)
 }
 
-// redirectToHTTPS redirects to the same address over HTTPS, for good.
-func (v *visit) redirectToHTTPS(host []byte) flow {
+// redirectForGood redirects to the same path and query at another scheme or host.
+func (v *visit) redirectForGood(schemeAndHost string, result outcome) flow {
 	status := statusMovedPermanently
 	if v.post {
 		status = statusPermanentRedirect
 	}
-	url := "https://" + string(host) + v.httpsPort() + string(v.request.Target)
-	return v.sendRedirect(status, []byte(url), outcomeToHTTPS)
+	return v.sendRedirect(status, append([]byte(schemeAndHost), v.request.Target...), result)
 }
 
 // redirectPasswordFormToHTTPS redirects a visitor who is about to type a password to the link's HTTPS address.

@@ -187,13 +187,13 @@ var messages = [kinds][languages]message{
 		English: {
 			Title: "Closed for maintenance",
 			Text:  "This page will be back when the work is done.",
-			Hint:  "The link stays the same: open it again later.",
+			Hint:  "The address stays the same: open it again later.",
 			Note:  true,
 		},
 		Chinese: {
 			Title: "正在维护",
 			Text:  "维护结束后，这个页面会恢复访问。",
-			Hint:  "链接不变，请稍后再打开。",
+			Hint:  "网址不变，请稍后再打开。",
 			Note:  true,
 		},
 	},

@@ -170,7 +170,7 @@ var setCommands = map[string]struct {
 	"domain": {args: "shop.example", untried: "origin-ca", flags: []flagChange{
 		{"base-url", "https://shop.example:8443", "https://shop.example:9443", "base_url"},
 		{"origin", "https://a.example.com", "https://b.example.com", "origin origins"},
-		{"origin-for", "/a=https://a.example.com", "/a=https://b.example.com", "origin_paths"},
+		{"origin-for", "/a=https://a.example.com", "/a=https://b.example.com", "origin_paths.origins"},
 		{"origin-host", "a.example.com", "b.example.com", "origin_host"},
 		{"origin-health", "/a", "/b", "origin_health"},
 		{"origin-idle", "10s", "20s", "origin_idle_seconds"},

@@ -108,7 +108,8 @@ func (l *lineRequests) linkOf(line *accesslog.Line) link.Record {
 	switch model.Outcome(line.Answer) {
 	case model.NotFound, model.Root, model.Reserved, model.BadRequest:
 		return nil
-	case model.Paused, model.Banned, model.Expired, model.Countdown, model.ToHTTPS: // No filter sees these.
+	case model.Paused, model.Banned, model.Expired, model.Countdown, model.ToHTTPS, model.Moved:
+		// No filter sees these.
 		return l.closed
 	}
 	if line.Format != accesslog.Edge && line.Status == statusNotFound {

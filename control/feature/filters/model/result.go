@@ -30,6 +30,7 @@ const (
 	Blocked    Outcome = "blocked"
 	Circular   Outcome = "circular"
 	ToHTTPS    Outcome = "to_https"
+	Moved      Outcome = "moved" // with its whole domain
 
 	panicked Outcome = "panic"
 )
