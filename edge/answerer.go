@@ -58,6 +58,7 @@ func (s *Server) newSupply() *supply.Supply {
 		Settings:   &s.settings,
 		Classifier: s.classifier,
 		Countries:  countries{s.country},
+		Choose:     s.origins.Choose,
 		Now:        s.clock.Now,
 		Logger:     s.loggerOf("supply"),
 	})

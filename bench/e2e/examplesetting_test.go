@@ -97,6 +97,7 @@ const (
 var readersFiles = map[string]string{
 	"links.csv":       "slug,url\ntea,https://www.example.org/tea\n",
 	"december.csv":    "order,value,currency\n1001,29.90,EUR\n",
+	"down.html":       "<h1>We will be back in a moment</h1>\n",
 	"assetlinks.json": "[]\n",
 	"new-sitemap.xml": "<urlset><url><loc>https://shop.example.com/tea/green</loc></url></urlset>\n",
 	"old-sitemap.xml": "<urlset><url><loc>https://shop.example.com/green-tea.html</loc></url></urlset>\n",

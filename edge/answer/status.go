@@ -47,6 +47,7 @@ const (
 	statusTooManyRequests   = 429
 	statusHeadersTooLarge   = 431
 	statusInternalError     = 500
+	statusBadGateway        = 502
 	statusUnavailable       = 503
 )
 

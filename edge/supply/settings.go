@@ -78,7 +78,8 @@ func (m *settingsMaker) make() (*settings, error) {
 	}
 	m.addDomains(made, domains, func(domain *feedpb.Domain) bool {
 		isWithheld := func(binding *feedpb.FilterBinding) bool { return withheld[binding.GetName()] }
-		return !runsChain || slices.ContainsFunc(domain.GetFilters(), isWithheld)
+		hasPools := len(domain.GetOrigin().GetPools()) > 0 // Edges know which of the servers work.
+		return !runsChain || hasPools || slices.ContainsFunc(domain.GetFilters(), isWithheld)
 	})
 	return m.finish(made, withheld)
 }

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
 	"suodi/control/protocol/worker"
 	"suodi/control/protocol/worker/workerpb"
@@ -26,6 +27,8 @@ type Config struct {
 	Settings   *answer.Settings
 	Classifier *visit.Classifier
 	Countries  answer.Countries
+	// Choose is site.Proxy's: it returns the servers for a request target, the best first, and the Host for them.
+	Choose func(passage *answer.Passage, target string) (urls []string, host string)
 	// Now returns the cluster's time.
 	Now    func() time.Time
 	Logger *slog.Logger // nil discards
@@ -205,7 +208,25 @@ func (s *Supply) serveVisit(asker *feedpb.Worker, body []byte) ([]byte, *refusal
 	}
 	var response answer.Response
 	handed.Answer(s.answerer, &response)
-	return message.AppendResponse(nil, &handed.Request, &response), nil
+	pool := s.choosePool(&handed.Request, &response)
+	return message.AppendResponse(nil, &handed, &response, pool), nil
+}
+
+// choosePool returns the servers to which a worker is to pass a request; nil if it is answered, or has to be refused.
+func (s *Supply) choosePool(request *answer.Request, response *answer.Response) *feedpb.Pool {
+	passage := &response.Passage
+	if passage.Site == nil {
+		return nil
+	}
+	urls, host := s.config.Choose(passage, string(request.Target))
+	if len(urls) == 0 {
+		s.answerer.ShowNotPassed(request, response, http.StatusBadRequest)
+		return nil
+	}
+	if host == passage.Host {
+		host = ""
+	}
+	return &feedpb.Pool{Urls: urls, Host: host}
 }
 
 func (s *Supply) seal(m proto.Message) ([]byte, *refusal) {
@@ -248,7 +269,9 @@ func (r *reports) note(name string, poll *workerpb.Poll, changes *workerpb.Chang
 		HandedOn: before.GetHandedOn() + poll.GetHandedOn(),
 		AskedAt:  changes.GetTime(),
 		Revision: changes.GetRevision(),
-		Level:    poll.GetLevel(),
+	}
+	if poll.GetKnowsPools() {
+		r.byName[name].Level = uint32(feed.LevelPools)
 	}
 }
 

@@ -36,6 +36,7 @@ func (w *Worker) Poll() (poll []byte, err error) {
 		Version:      buildinfo.Version(),
 		Visits:       f.polled.visits,
 		HandedOn:     f.polled.handedOn,
+		KnowsPools:   true,
 	})
 	return w.out, err
 }

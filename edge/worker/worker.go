@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/answer"
 	"suodi/edge/page"
 	"suodi/edge/worker/message"
@@ -107,12 +108,20 @@ func (w *Worker) Answer(text []byte) []byte {
 		w.follower.unreported.handedOn++
 		w.out = message.AppendOrder(w.out[:0], kind, "")
 	default:
-		w.out = message.AppendResponse(w.out[:0], &w.visit.Request, &w.response)
+		w.out = message.AppendResponse(w.out[:0], &w.visit, &w.response, w.onlyPool())
 	}
-	if !w.visit.IsMissing { // Otherwise it has been here before.
+	if !w.visit.IsMissing && !w.visit.HasFailed { // Otherwise it has been here before.
 		w.follower.unreported.visits++
 	}
 	return w.out
+}
+
+// onlyPool returns the pool that the visit is passed to, or nil. Sites with more than one server are handed on.
+func (w *Worker) onlyPool() *feedpb.Pool {
+	if site := w.response.Passage.Site; site != nil {
+		return &feedpb.Pool{Urls: []string{site.Origin.GetUrl()}}
+	}
+	return nil
 }
 
 // decide answers a visit, and returns message.Send if that answer holds.

@@ -1,8 +1,10 @@
 package message
 
 import (
+	"cmp"
 	"strconv"
 
+	"suodi/control/protocol/feed/feedpb"
 	"suodi/edge/answer"
 )
 
@@ -28,8 +30,10 @@ func AppendOrder(dst []byte, kind Kind, body string) []byte {
 	return append(append(append(dst, kind...), "\n0\n\n\n0\n\n"...), body...)
 }
 
-// AppendResponse appends the answer for a response.
-func AppendResponse(dst []byte, request *answer.Request, response *answer.Response) []byte {
+// AppendResponse appends the answer for a response. If that passes the request, the pool has the servers in the order in
+// which to try them.
+func AppendResponse(dst []byte, visit *Visit, response *answer.Response, pool *feedpb.Pool) []byte {
+	request := &visit.Request
 	if response.Passage.Site != nil && hasLooped(request) {
 		response.SetBody(statusLoop, "text/plain; charset=utf-8", []byte("the origin of this site leads back to its worker\n"))
 	}
@@ -37,18 +41,21 @@ func AppendResponse(dst []byte, request *answer.Request, response *answer.Respon
 	var origin string
 	var seconds uint32
 	if passage.Site != nil {
-		kind, origin, seconds = Pass, passage.Site.Origin.GetUrl(), passage.Site.Origin.GetTimeoutSeconds()
+		kind, origin, seconds = Pass, pool.GetUrls()[0], passage.Site.Origin.GetTimeoutSeconds()
 	}
 	if passage.IfMissing {
 		kind = TryOrigin
 	}
 	for _, line := range [...]string{
-		string(kind), strconv.Itoa(response.Status), origin, passage.Host, strconv.Itoa(int(seconds)),
+		string(kind), strconv.Itoa(response.Status), origin, cmp.Or(pool.GetHost(), passage.Host), strconv.Itoa(int(seconds)),
 	} {
 		dst = appendLine(dst, line)
 	}
 	for i := range response.Fields {
 		dst = appendLine(appendLine(dst, response.Fields[i].Name), response.Fields[i].Value)
+	}
+	if kind != Send && visit.TakesPassage {
+		dst = appendPassage(dst, passage, pool)
 	}
 	dst = append(dst, '\n')
 	if kind != Send {

@@ -20,5 +20,15 @@
 //	answer  kind, status, origin's URL, host to ask the origin for, seconds that it may take to answer
 //
 // The flags are letters: s, the visitor's connection is encrypted; m, the origin has answered 404 or 410; o, old shards
-// will do; a, no edge answers. The kinds are the constants of Kind.
+// will do; a, no edge answers; f, no server of the origin has answered; p, the shell knows the following. The kinds are
+// the constants of Kind.
+//
+// An answer that passes the request has these among its headers, if the visit has the flag p:
+//
+//	:server      a URL to try if those before it fail; repeated
+//	:passage     a workerpb.Passage in base64
+//	:error-page  the site has one, which the visit gets if it comes again with the flag f
+//
+// The module adapts the headers of the origin's answer. It gets two lines, the status and the passage, which may be
+// empty, then the headers to add and those of the origin, each followed by an empty line. It returns headers.
 package message

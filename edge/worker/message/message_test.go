@@ -51,7 +51,7 @@ func FuzzVisit(f *testing.F) {
 
 func TestHeadersStayOnTheirLines(t *testing.T) {
 	response := &answer.Response{Status: 302, Fields: []answer.Field{{Name: "Location", Value: []byte("/a\r\nX\ny")}}}
-	got := string(message.AppendResponse(nil, &answer.Request{}, response))
+	got := string(message.AppendResponse(nil, &message.Visit{}, response, nil))
 	if want := "send\n302\n\n\n0\nLocation\n/a  X y\n\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -76,4 +76,24 @@ func TestDamagedMessagesAreRefused(t *testing.T) {
 			}
 		}
 	}
+}
+
+const originHeadText = "404\n\nCache-Control\nmax-age=60\nVary\nCookie\n\nvary\nAccept\nKeep-Alive\ntimeout=5\n\n"
+
+func TestHeadersAreAdaptedWithoutAPassage(t *testing.T) {
+	got, err := message.AppendAdapted(nil, []byte(originHeadText))
+	if want := "vary\nAccept\nvary\nCookie\n"; string(got) != want || err != nil {
+		t.Errorf("got %q, want %q: %v", got, want, err)
+	}
+}
+
+func FuzzOriginHead(f *testing.F) {
+	f.Add([]byte(originHeadText))
+	f.Add([]byte("302\nCgASAVg=\n\nLocation\n//a\n\n"))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		got, _ := message.AppendAdapted(nil, text)
+		if bytes.Count(got, []byte("\n"))%2 != 0 || bytes.Contains(got, []byte("\r")) {
+			t.Errorf("%q is adapted to %q", text, got)
+		}
+	})
 }

@@ -16,6 +16,10 @@ type Visit struct {
 	Request answer.Request
 	// IsMissing says that the origin has answered 404 or 410.
 	IsMissing bool
+	// HasFailed says that no server of the origin has answered.
+	HasFailed bool
+	// TakesPassage says that the shell knows the fields of a passage.
+	TakesPassage bool
 	// TakesOld says that shards will do which may lack changes, and IsAlone that no more can be had.
 	TakesOld, IsAlone bool
 
@@ -49,6 +53,7 @@ func (v *Visit) Read(text []byte) error {
 	}
 	has := func(flag byte) bool { return bytes.IndexByte(lines[lineFlags], flag) >= 0 }
 	v.IsMissing, v.TakesOld, v.IsAlone = has('m'), has('o'), has('a')
+	v.HasFailed, v.TakesPassage = has('f'), has('p')
 	v.Request = answer.Request{
 		Method: lines[lineMethod], Host: lines[lineHost], Target: lines[lineTarget], Headers: v.Request.Headers[:0],
 		Peer: address.Unmap().WithZone(""), TLS: has('s'), Received: time.Now(), IsOfWorker: true,
@@ -91,9 +96,12 @@ func (v *Visit) HasPath() bool { return bytes.HasPrefix(v.Request.Target, []byte
 
 // Answer has an answerer answer the visit.
 func (v *Visit) Answer(answerer *answer.Answerer, response *answer.Response) {
-	if v.IsMissing {
+	switch {
+	case v.IsMissing:
 		answerer.AnswerMissing(&v.Request, response)
-		return
+	case v.HasFailed:
+		answerer.AnswerFailed(&v.Request, response)
+	default:
+		answerer.Answer(&v.Request, response)
 	}
-	answerer.Answer(&v.Request, response)
 }

@@ -15,6 +15,7 @@ import (
 	"unsafe"
 
 	"suodi/edge/worker"
+	"suodi/edge/worker/message"
 )
 
 // memoryLimit makes the collector work harder before the module's memory, which never shrinks, passes 64 MiB.
@@ -66,6 +67,9 @@ func room(size uint32) *byte {
 
 //go:wasmexport answer
 func answer() *byte { return give(instance.Answer(input)) }
+
+//go:wasmexport adapt
+func adapt() *byte { return give(must(message.AppendAdapted(nil, input))) }
 
 //go:wasmexport poll
 func poll() *byte { return give(must(instance.Poll())) }

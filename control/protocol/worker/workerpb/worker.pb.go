@@ -34,7 +34,7 @@ type Poll struct {
 	Version       string                 `protobuf:"bytes,4,opt,name=version,proto3" json:"version,omitempty"`                               // of its module
 	Visits        uint64                 `protobuf:"varint,5,opt,name=visits,proto3" json:"visits,omitempty"`                                // since its last poll
 	HandedOn      uint64                 `protobuf:"varint,6,opt,name=handed_on,json=handedOn,proto3" json:"handed_on,omitempty"`            // of them
-	Level         uint32                 `protobuf:"varint,7,opt,name=level,proto3" json:"level,omitempty"`                                  // feed.Level; 0 before LevelPools
+	KnowsPools    bool                   `protobuf:"varint,7,opt,name=knows_pools,json=knowsPools,proto3" json:"knows_pools,omitempty"`      // it does what feed.LevelPools says
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -111,11 +111,11 @@ func (x *Poll) GetHandedOn() uint64 {
 	return 0
 }
 
-func (x *Poll) GetLevel() uint32 {
+func (x *Poll) GetKnowsPools() bool {
 	if x != nil {
-		return x.Level
+		return x.KnowsPools
 	}
-	return 0
+	return false
 }
 
 // Changes answers a poll.
@@ -899,11 +899,97 @@ func (x *Click) GetCountry() []byte {
 	return nil
 }
 
+// Passage has what decides the headers that a visitor gets with an origin's answer. A shell carries it, unread, from
+// whoever has answered the visit to its own module.
+type Passage struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Pool           *feedpb.Pool           `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	DroppedHeaders []string               `protobuf:"bytes,2,rep,name=dropped_headers,json=droppedHeaders,proto3" json:"dropped_headers,omitempty"`
+	DomainHeaders  []*feedpb.Header       `protobuf:"bytes,3,rep,name=domain_headers,json=domainHeaders,proto3" json:"domain_headers,omitempty"`
+	Host           string                 `protobuf:"bytes,4,opt,name=host,proto3" json:"host,omitempty"`                                            // of the site
+	Encrypted      bool                   `protobuf:"varint,5,opt,name=encrypted,proto3" json:"encrypted,omitempty"`                                 // the visitor's connection is
+	HasCredentials bool                   `protobuf:"varint,6,opt,name=has_credentials,json=hasCredentials,proto3" json:"has_credentials,omitempty"` // the request has
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Passage) Reset() {
+	*x = Passage{}
+	mi := &file_protocol_worker_workerpb_worker_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Passage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Passage) ProtoMessage() {}
+
+func (x *Passage) ProtoReflect() protoreflect.Message {
+	mi := &file_protocol_worker_workerpb_worker_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Passage.ProtoReflect.Descriptor instead.
+func (*Passage) Descriptor() ([]byte, []int) {
+	return file_protocol_worker_workerpb_worker_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Passage) GetPool() *feedpb.Pool {
+	if x != nil {
+		return x.Pool
+	}
+	return nil
+}
+
+func (x *Passage) GetDroppedHeaders() []string {
+	if x != nil {
+		return x.DroppedHeaders
+	}
+	return nil
+}
+
+func (x *Passage) GetDomainHeaders() []*feedpb.Header {
+	if x != nil {
+		return x.DomainHeaders
+	}
+	return nil
+}
+
+func (x *Passage) GetHost() string {
+	if x != nil {
+		return x.Host
+	}
+	return ""
+}
+
+func (x *Passage) GetEncrypted() bool {
+	if x != nil {
+		return x.Encrypted
+	}
+	return false
+}
+
+func (x *Passage) GetHasCredentials() bool {
+	if x != nil {
+		return x.HasCredentials
+	}
+	return false
+}
+
 var File_protocol_worker_workerpb_worker_proto protoreflect.FileDescriptor
 
 const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\n" +
-	"%protocol/worker/workerpb/worker.proto\x12\x0fsuodi.worker.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"\xde\x01\n" +
+	"%protocol/worker/workerpb/worker.proto\x12\x0fsuodi.worker.v1\x1a\x1fprotocol/feed/feedpb/feed.proto\"\xe9\x01\n" +
 	"\x04Poll\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12-\n" +
@@ -911,8 +997,9 @@ const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\rsettings_hash\x18\x03 \x01(\fR\fsettingsHash\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\tR\aversion\x12\x16\n" +
 	"\x06visits\x18\x05 \x01(\x04R\x06visits\x12\x1b\n" +
-	"\thanded_on\x18\x06 \x01(\x04R\bhandedOn\x12\x14\n" +
-	"\x05level\x18\a \x01(\rR\x05level\"\xf0\x01\n" +
+	"\thanded_on\x18\x06 \x01(\x04R\bhandedOn\x12\x1f\n" +
+	"\vknows_pools\x18\a \x01(\bR\n" +
+	"knowsPools\"\xf0\x01\n" +
 	"\aChanges\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x123\n" +
@@ -983,7 +1070,14 @@ const file_protocol_worker_workerpb_worker_proto_rawDesc = "" +
 	"\breferrer\x18\r \x01(\fR\breferrer\x12\x1a\n" +
 	"\blanguage\x18\x0e \x01(\fR\blanguage\x12\x14\n" +
 	"\x05query\x18\x0f \x01(\fR\x05query\x12\x18\n" +
-	"\acountry\x18\x10 \x01(\fR\acountryB(Z&suodi/control/protocol/worker/workerpbb\x06proto3"
+	"\acountry\x18\x10 \x01(\fR\acountry\"\xf4\x01\n" +
+	"\aPassage\x12'\n" +
+	"\x04pool\x18\x01 \x01(\v2\x13.suodi.feed.v1.PoolR\x04pool\x12'\n" +
+	"\x0fdropped_headers\x18\x02 \x03(\tR\x0edroppedHeaders\x12<\n" +
+	"\x0edomain_headers\x18\x03 \x03(\v2\x15.suodi.feed.v1.HeaderR\rdomainHeaders\x12\x12\n" +
+	"\x04host\x18\x04 \x01(\tR\x04host\x12\x1c\n" +
+	"\tencrypted\x18\x05 \x01(\bR\tencrypted\x12'\n" +
+	"\x0fhas_credentials\x18\x06 \x01(\bR\x0ehasCredentialsB(Z&suodi/control/protocol/worker/workerpbb\x06proto3"
 
 var (
 	file_protocol_worker_workerpb_worker_proto_rawDescOnce sync.Once
@@ -997,7 +1091,7 @@ func file_protocol_worker_workerpb_worker_proto_rawDescGZIP() []byte {
 	return file_protocol_worker_workerpb_worker_proto_rawDescData
 }
 
-var file_protocol_worker_workerpb_worker_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_protocol_worker_workerpb_worker_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_protocol_worker_workerpb_worker_proto_goTypes = []any{
 	(*Poll)(nil),            // 0: suodi.worker.v1.Poll
 	(*Changes)(nil),         // 1: suodi.worker.v1.Changes
@@ -1009,27 +1103,32 @@ var file_protocol_worker_workerpb_worker_proto_goTypes = []any{
 	(*Link)(nil),            // 7: suodi.worker.v1.Link
 	(*Clicks)(nil),          // 8: suodi.worker.v1.Clicks
 	(*Click)(nil),           // 9: suodi.worker.v1.Click
-	(*feedpb.Revision)(nil), // 10: suodi.feed.v1.Revision
-	(*feedpb.Entry)(nil),    // 11: suodi.feed.v1.Entry
-	(*feedpb.Domain)(nil),   // 12: suodi.feed.v1.Domain
+	(*Passage)(nil),         // 10: suodi.worker.v1.Passage
+	(*feedpb.Revision)(nil), // 11: suodi.feed.v1.Revision
+	(*feedpb.Entry)(nil),    // 12: suodi.feed.v1.Entry
+	(*feedpb.Domain)(nil),   // 13: suodi.feed.v1.Domain
+	(*feedpb.Pool)(nil),     // 14: suodi.feed.v1.Pool
+	(*feedpb.Header)(nil),   // 15: suodi.feed.v1.Header
 }
 var file_protocol_worker_workerpb_worker_proto_depIdxs = []int32{
-	10, // 0: suodi.worker.v1.Poll.after:type_name -> suodi.feed.v1.Revision
-	10, // 1: suodi.worker.v1.Changes.revision:type_name -> suodi.feed.v1.Revision
+	11, // 0: suodi.worker.v1.Poll.after:type_name -> suodi.feed.v1.Revision
+	11, // 1: suodi.worker.v1.Changes.revision:type_name -> suodi.feed.v1.Revision
 	3,  // 2: suodi.worker.v1.Settings.domains:type_name -> suodi.worker.v1.Domain
 	4,  // 3: suodi.worker.v1.Settings.chain:type_name -> suodi.worker.v1.Filter
 	4,  // 4: suodi.worker.v1.Settings.named:type_name -> suodi.worker.v1.Filter
-	11, // 5: suodi.worker.v1.Settings.lists:type_name -> suodi.feed.v1.Entry
-	12, // 6: suodi.worker.v1.Domain.settings:type_name -> suodi.feed.v1.Domain
+	12, // 5: suodi.worker.v1.Settings.lists:type_name -> suodi.feed.v1.Entry
+	13, // 6: suodi.worker.v1.Domain.settings:type_name -> suodi.feed.v1.Domain
 	5,  // 7: suodi.worker.v1.Shard.of:type_name -> suodi.worker.v1.ShardRequest
-	10, // 8: suodi.worker.v1.Shard.revision:type_name -> suodi.feed.v1.Revision
+	11, // 8: suodi.worker.v1.Shard.revision:type_name -> suodi.feed.v1.Revision
 	7,  // 9: suodi.worker.v1.Shard.links:type_name -> suodi.worker.v1.Link
 	9,  // 10: suodi.worker.v1.Clicks.clicks:type_name -> suodi.worker.v1.Click
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	14, // 11: suodi.worker.v1.Passage.pool:type_name -> suodi.feed.v1.Pool
+	15, // 12: suodi.worker.v1.Passage.domain_headers:type_name -> suodi.feed.v1.Header
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_protocol_worker_workerpb_worker_proto_init() }
@@ -1043,7 +1142,7 @@ func file_protocol_worker_workerpb_worker_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_protocol_worker_workerpb_worker_proto_rawDesc), len(file_protocol_worker_workerpb_worker_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

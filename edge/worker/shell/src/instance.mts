@@ -1,7 +1,7 @@
 // The module's exports as functions of bytes.
 import { system } from './wasi.mjs';
 
-type Call = 'answer' | 'poll' | 'clicks' | 'take_changes' | 'take_shard';
+type Call = 'answer' | 'adapt' | 'poll' | 'clicks' | 'take_changes' | 'take_shard';
 interface Exports extends Record<Call, () => number> {
 	memory: WebAssembly.Memory;
 	rehearse(): void;

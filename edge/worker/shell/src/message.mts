@@ -20,17 +20,25 @@ const KINDS = ['send', 'pass', 'try-origin', 'hand-on', 'fetch'] as const;
 export interface Answer {
 	kind: (typeof KINDS)[number];
 	status: number;
-	origin: { url: string; host: string; seconds: number };
+	origin: Origin;
 	headers: Header[];
 	body: Bytes;
+}
+
+export interface Origin {
+	/** Its servers, in the order in which to try them. */
+	urls: string[];
+	host: string;
+	seconds: number;
+	/** What the module needs to adapt the headers of its answer. Older edges send none. */
+	passage: string;
+	hasErrorPage: boolean;
 }
 
 /** The longest body that is handed on, in bytes: a password's form, or an order. */
 export const SHORT_BODY = 16 << 10;
 
-/** These headers are added to an origin's own; all others replace them. */
-export const LISTS = ['Set-Cookie', 'Vary', 'Link'];
-
+const IDEMPOTENT = ['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE'];
 const NEWLINE = 10;
 const ANSWER_LINES = 5;
 const encoder = new TextEncoder();
@@ -38,15 +46,29 @@ const decoder = new TextDecoder();
 
 export function writeVisit(visit: Visit, flags: string, body?: Bytes): Bytes {
 	const { country = '', regionCode = '', asn = 0 } = visit.place ?? {};
-	let text = `${flags}${visit.isEncrypted ? 's' : ''}\n${visit.method}\n${visit.host}\n${visit.target}\n`;
+	let text = `p${flags}${visit.isEncrypted ? 's' : ''}\n${visit.method}\n${visit.host}\n${visit.target}\n`;
 	text += `${visit.address}\n${country}\n${regionCode}\n${asn}\n`;
-	for (const [name, value] of visit.headers) text += `${name}\n${value}\n`;
-	const head = encoder.encode(text + '\n');
+	const head = encoder.encode(text + writeHeaders(visit.headers));
 	if (!body) return head;
 	const whole = new Uint8Array(head.length + body.length);
 	whole.set(head);
 	whole.set(body, head.length);
 	return whole;
+}
+
+function writeHeaders(headers: Iterable<Header>): string {
+	let text = '';
+	for (const [name, value] of headers) text += `${name}\n${value}\n`;
+	return text + '\n';
+}
+
+/** Returns the head of an origin's answer as the module adapts it. */
+export function writeOriginHead(origin: Origin, status: number, added: Header[], received: Iterable<Header>): Bytes {
+	return encoder.encode(`${status}\n${origin.passage}\n${writeHeaders(added)}${writeHeaders(received)}`);
+}
+
+export function readHeaders(text: Bytes): Header[] {
+	return pairs(decoder.decode(text).split('\n'));
 }
 
 /** Reads an answer, and throws if it is none. */
@@ -60,8 +82,18 @@ export function readAnswer(text: Bytes): Answer {
 	const [name, status, url, host, seconds, ...lines] = decoder.decode(text.subarray(0, end)).split('\n');
 	const kind = KINDS.find((known) => known === name);
 	if (!kind || (kind === 'send' && !/^[2-5]\d\d$/.test(status))) throw new Error('the answer is malformed');
-	const origin = { url, host, seconds: Number(seconds) };
-	return { kind, status: Number(status), origin, headers: pairs(lines), body: text.subarray(end + 1) };
+	const fields = pairs(lines);
+	const valuesOf = (wanted: string): string[] =>
+		fields.filter(([field]) => field === wanted).map(([, value]) => value);
+	const origin = {
+		urls: [url, ...valuesOf(':server')],
+		host,
+		seconds: Number(seconds),
+		passage: valuesOf(':passage').join(),
+		hasErrorPage: valuesOf(':error-page').length > 0,
+	};
+	const headers = fields.filter(([field]) => !field.startsWith(':'));
+	return { kind, status: Number(status), origin, headers, body: text.subarray(end + 1) };
 }
 
 /** Returns the lines of an answer's body. */
@@ -89,7 +121,8 @@ export function failure(status: number): Answer {
 		['Content-Type', 'text/plain; charset=utf-8'],
 		['Cache-Control', 'no-store'],
 	];
-	return { kind: 'send', status, origin: { url: '', host: '', seconds: 0 }, headers, body: encoder.encode(text) };
+	const origin = { urls: [], host: '', seconds: 0, passage: '', hasErrorPage: false };
+	return { kind: 'send', status, origin, headers, body: encoder.encode(text) };
 }
 
 /** Returns how many milliseconds the origin of an answer may take to begin its own. */
@@ -100,4 +133,9 @@ export function patienceOf(answer: Answer): number {
 /** Reports whether a link may replace what the origin has answered. */
 export function mayReplace(answer: Answer, status: number): boolean {
 	return answer.kind === 'try-origin' && (status === 404 || status === 410);
+}
+
+/** Reports whether a request may be sent to another server after one has received it, and has not answered. */
+export function mayRepeat(method: string, hasStreamedBody: boolean): boolean {
+	return IDEMPOTENT.includes(method) && !hasStreamedBody;
 }

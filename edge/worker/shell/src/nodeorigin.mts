@@ -2,9 +2,11 @@
 import http from 'node:http';
 import https from 'node:https';
 import { type Duplex, pipeline } from 'node:stream';
-import { type Answer, type Bytes, type Header, linesOf, LISTS, pairs, patienceOf, signsIn } from './message.mjs';
+import { type Answer, type Bytes, type Header, linesOf, mayRepeat, pairs, patienceOf, signsIn } from './message.mjs';
 
 export class Impatience extends Error {}
+/** No connection was made, so the server has not seen the request. */
+class Unreachable extends Error {}
 
 /** Returns headers as Node writes them: names and values by turns, with a character for each byte. */
 export function raw(headers: Header[]): string[] {
@@ -32,9 +34,25 @@ function settleAgent(visitor: Duplex, url: URL, agent: http.Agent, answered: htt
 	else answered.on('close', () => agent.destroy());
 }
 
-/** Returns the beginning of the origin's answer. The body is the request's, if that has been read. */
-export function askOrigin(request: http.IncomingMessage, answer: Answer, body?: Bytes): Promise<http.IncomingMessage> {
-	const url = new URL(answer.origin.url);
+type Message = http.IncomingMessage;
+
+/** Returns the beginning of the first answer that a server has. The body is the request's, if that has been read. */
+export async function askOrigin(request: Message, answer: Answer, body?: Bytes): Promise<Message> {
+	const hasBody = Number(request.headers['content-length']) > 0 || 'transfer-encoding' in request.headers;
+	const isRepeatable = mayRepeat(request.method ?? '', hasBody && !body);
+	let failure: unknown;
+	for (const server of answer.origin.urls) {
+		try {
+			return await askServer(new URL(server), request, answer, hasBody ? body : new Uint8Array());
+		} catch (error) {
+			if (!(error instanceof Unreachable) && (!isRepeatable || error instanceof Impatience)) throw error;
+			failure = error;
+		}
+	}
+	throw failure;
+}
+
+function askServer(url: URL, request: Message, answer: Answer, body?: Bytes): Promise<Message> {
 	const headers = pairs(['Host', answer.origin.host, ...linesOf(answer)]);
 	if (request.headers['transfer-encoding']) headers.push(['Transfer-Encoding', 'chunked']);
 	const options = { method: request.method, path: request.url, headers: raw(headers), timeout: patienceOf(answer) };
@@ -44,7 +62,8 @@ export function askOrigin(request: http.IncomingMessage, answer: Answer, body?: 
 	if (agent) passed.on('response', (answered) => settleAgent(request.socket, url, agent, answered));
 	return new Promise((resolve, reject) => {
 		passed.on('timeout', () => passed.destroy(new Impatience('it has taken too long')));
-		passed.on('error', reject);
+		let isSent = false;
+		passed.on('error', (error) => reject(isSent ? error : new Unreachable(error.message)));
 		passed.on('response', (answered) => {
 			passed.setTimeout(0);
 			resolve(answered);
@@ -54,18 +73,19 @@ export function askOrigin(request: http.IncomingMessage, answer: Answer, body?: 
 			resolve(answered);
 		});
 		request.on('error', (error) => passed.destroy(error));
-		if (body) passed.end(body);
-		else request.pipe(passed);
+		const send = (): void => {
+			isSent = true;
+			if (body) passed.end(body);
+			else request.pipe(passed);
+		};
+		passed.on('socket', (socket) => (socket.connecting ? socket.once('connect', send) : send()));
 	});
 }
 
-/** Sends the origin's answer to the visitor, with the headers of the domain and its rules. */
-export function relay(answered: http.IncomingMessage, answer: Answer, response: http.ServerResponse): void {
+/** Sends the origin's answer to the visitor, with other headers. */
+export function relay(answered: Message, headers: Header[], response: http.ServerResponse): void {
 	const status = answered.statusCode ?? 502;
-	const replaced = answer.headers.filter(([name]) => !LISTS.includes(name)).map(([name]) => name.toLowerCase());
-	if (status !== 101) replaced.push('connection', 'keep-alive', 'transfer-encoding', 'upgrade');
-	const kept = pairs(answered.rawHeaders).filter(([name]) => !replaced.includes(name.toLowerCase()));
-	response.writeHead(status, [...kept.flat(), ...raw(answer.headers)]);
+	response.writeHead(status, headers.flat());
 	if (status !== 101 || !response.socket) {
 		pipeline(answered, response, ignore);
 		return;

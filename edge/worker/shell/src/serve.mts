@@ -4,7 +4,8 @@ import http from 'node:http';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { Edges } from './edges.mjs';
-import { type Answer, type Bytes, failure, type Header, mayReplace, SHORT_BODY, type Visit } from './message.mjs';
+import { type Answer, type Bytes, failure, type Header, mayReplace, pairs, SHORT_BODY } from './message.mjs';
+import type { Visit } from './message.mjs';
 import { askOrigin, Impatience, raw, relay } from './nodeorigin.mjs';
 import { Shell } from './shell.mjs';
 
@@ -66,22 +67,30 @@ async function serve(request: http.IncomingMessage, response: http.ServerRespons
 	const answer = await shell.answer(visit, edges, keep);
 	if (answer.kind === 'send') return send(answer, response);
 
-	const answered = await askOrigin(request, answer, visit.body);
-	if (mayReplace(answer, answered.statusCode ?? 0)) {
+	const answered = await askOrigin(request, answer, visit.body).catch((error: unknown) => {
+		console.error(`suodi: the origin of ${visit.host} has failed: ${error}`);
+		return error instanceof Impatience ? 504 : 502;
+	});
+	if (typeof answered === 'number') {
+		return send(await shell.answerFailed(visit, answer.origin, answered, edges, keep), response);
+	}
+	const status = answered.statusCode ?? 502;
+	if (mayReplace(answer, status)) {
 		const replacement = await shell.answer(visit, edges, keep, true);
 		if (replacement.kind === 'send') {
 			answered.destroy();
 			return send(replacement, response);
 		}
 	}
-	relay(answered, answer, response);
+	const added = pairs(raw(answer.headers));
+	relay(answered, shell.adapt(answer.origin, status, added, pairs(answered.rawHeaders)), response);
 }
 
 function handle(request: http.IncomingMessage, response: http.ServerResponse): void {
 	serve(request, response).catch((error: unknown) => {
 		console.error(`suodi: cannot answer for ${request.headers.host}: ${error}`);
 		if (response.headersSent) response.destroy();
-		else send(failure(error instanceof Impatience ? 504 : 502), response);
+		else send(failure(502), response);
 	});
 }
 

@@ -1,7 +1,8 @@
 // What a worker does with a visit, in any runtime. It knows nothing of links: the module says what it needs.
 import { type Edges, Refusal, UNKNOWN_TOKEN } from './edges.mjs';
 import { Instance } from './instance.mjs';
-import { type Answer, type Bytes, failure, linesOf, readAnswer, type Visit, writeVisit } from './message.mjs';
+import { type Answer, type Bytes, failure, type Header, linesOf, type Origin, readAnswer } from './message.mjs';
+import { readHeaders, type Visit, writeOriginHead, writeVisit } from './message.mjs';
 
 // These are milliseconds.
 const POLL_EVERY = 1000;
@@ -33,8 +34,31 @@ export class Shell {
 	}
 
 	/** Returns what to send or where to pass. The visit isMissing if it comes again after an origin's 404 or 410. */
-	async answer(visit: Visit, edges: Edges, keep: Keep, isMissing = false): Promise<Answer> {
-		const flags = isMissing ? 'm' : '';
+	answer(visit: Visit, edges: Edges, keep: Keep, isMissing = false): Promise<Answer> {
+		return this.#answer(visit, isMissing ? 'm' : '', edges, keep);
+	}
+
+	/** Returns the page for a visit that no server of its origin has answered. */
+	async answerFailed(visit: Visit, origin: Origin, status: number, edges: Edges, keep: Keep): Promise<Answer> {
+		if (!origin.hasErrorPage) return failure(status);
+		// Its body has gone to the origin, and the page needs none.
+		const again = await this.#answer({ ...visit, shortBody: async () => undefined }, 'f', edges, keep);
+		return again.kind === 'send' && again.status === 502 ? { ...again, status } : failure(status);
+	}
+
+	/** Returns the headers that a visitor gets with an origin's answer. */
+	adapt(origin: Origin, status: number, added: Header[], received: Iterable<Header>): Header[] {
+		this.#renewIfBroken();
+		return readHeaders(this.#instance.call('adapt', writeOriginHead(origin, status, added, received)));
+	}
+
+	#renewIfBroken(): void {
+		if (!this.#instance.isBroken) return;
+		this.#instance = new Instance(this.#module);
+		this.#polled.at = 0;
+	}
+
+	async #answer(visit: Visit, flags: string, edges: Edges, keep: Keep): Promise<Answer> {
 		const own = await this.#answerItself(visit, flags, edges, keep).catch(this.#complain);
 		this.#tidyLater(edges, keep);
 		if (own) return own;
@@ -72,10 +96,7 @@ export class Shell {
 	/** Asks for changes if that is due, and waits for them if the data are old. */
 	async #follow(edges: Edges, keep: Keep): Promise<void> {
 		const now = Date.now();
-		if (this.#instance.isBroken) {
-			this.#instance = new Instance(this.#module);
-			this.#polled.at = 0;
-		}
+		this.#renewIfBroken();
 		const { hasData } = this.#instance;
 		if (hasData && now - this.#freshAt < FRESH_FOR) return; // Tidying keeps them fresh while visits come.
 		keep(this.#pollIfDue(edges));

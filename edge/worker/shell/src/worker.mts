@@ -1,6 +1,6 @@
 // The entry for Cloudflare Workers and workerd.
 import { Edges } from './edges.mjs';
-import { type Answer, type Bytes, failure, linesOf, LISTS, mayReplace, pairs, patienceOf } from './message.mjs';
+import { type Answer, type Bytes, failure, linesOf, mayRepeat, mayReplace, pairs, patienceOf } from './message.mjs';
 import { SHORT_BODY, signsIn, type Visit } from './message.mjs';
 import { Shell } from './shell.mjs';
 import module from './suodi-edge.wasm';
@@ -28,6 +28,9 @@ export default {
 		if (answer.kind === 'send') return respond(answer);
 
 		const passed = await pass(visit, answer);
+		if (typeof passed === 'number') {
+			return respond(await shell.answerFailed(visit, answer.origin, passed, edges, keep));
+		}
 		if (!mayReplace(answer, passed.status)) return passed;
 		const replacement = await shell.answer(visit, edges, keep, true);
 		if (replacement.kind !== 'send') return passed;
@@ -72,7 +75,22 @@ function respond({ status, headers, body }: Answer): Response {
 	return new Response(body.length > 0 ? body : null, { status, headers });
 }
 
-async function pass(visit: WorkerVisit, answer: Answer): Promise<Response> {
+/** Returns the answer of the first server that has one, or the status that says why there is none. */
+async function pass(visit: WorkerVisit, answer: Answer): Promise<Response | number> {
+	// This fetch does not tell whether a request has been sent.
+	const isRepeatable = mayRepeat(visit.method, !visit.body && visit.request.body !== null);
+	for (const server of isRepeatable ? answer.origin.urls : answer.origin.urls.slice(0, 1)) {
+		const answered = await askServer(server, visit, answer);
+		if (answered === 502) continue;
+		if (answered === 504 || answered.status === 101) return answered;
+		const { status, statusText, headers, body } = answered;
+		const adapted = shell.adapt(answer.origin, status, answer.headers, headers);
+		return new Response(body, { status, statusText, headers: adapted });
+	}
+	return 502;
+}
+
+async function askServer(server: string, visit: WorkerVisit, answer: Answer): Promise<Response | 502 | 504> {
 	const impatience = new AbortController();
 	const body = visit.body ?? visit.request.body;
 	// The time of an upload is the visitor's, and the runtime does not tell when it has ended.
@@ -80,19 +98,11 @@ async function pass(visit: WorkerVisit, answer: Answer): Promise<Response> {
 	try {
 		// This fetch lets nobody choose the Host, nor keep a connection from other visitors.
 		const headers = pairs(linesOf(answer)).filter((header) => !signsIn(header));
-		const url = new URL(answer.origin.url).origin + visit.target;
 		const options = { method: visit.method, headers, body, signal: impatience.signal };
-		const answered = await fetch(url, { ...options, redirect: 'manual' });
-		if (answered.status === 101) return answered;
-		const response = new Response(answered.body, answered);
-		for (const [name, value] of answer.headers) {
-			if (LISTS.includes(name)) response.headers.append(name, value);
-			else response.headers.set(name, value);
-		}
-		return response;
+		return await fetch(new URL(server).origin + visit.target, { ...options, redirect: 'manual' });
 	} catch (error) {
-		console.error(`suodi: the origin of ${answer.origin.host} has failed: ${error}`);
-		return respond(failure(impatience.signal.aborted ? 504 : 502));
+		console.error(`suodi: the server ${server} of ${visit.host} has failed: ${error}`);
+		return impatience.signal.aborted ? 504 : 502;
 	} finally {
 		clearTimeout(timer);
 	}
