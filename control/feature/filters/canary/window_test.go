@@ -44,8 +44,10 @@ func TestWindow(t *testing.T) {
 			reading("a", 1, passed(10), denied(1)), onlyInForce("b", 1000),
 		}, passed(10), denied(1)},
 		{"an edge that has not reported yet is ignored", nil, []canary.Reading{
-			{Edge: "a", Boot: 1}, reading("a", 1, passed(1000), denied(50)),
-			{Edge: "a", Boot: 1}, reading("a", 1, passed(1001), denied(52)),
+			{Edge: "a", Boot: 1},
+			reading("a", 1, passed(1000), denied(50)),
+			{Edge: "a", Boot: 1},
+			reading("a", 1, passed(1001), denied(52)),
 		}, passed(1), denied(2)},
 		{"after a restart, counting continues from the first reading", nil, []canary.Reading{
 			reading("a", 1, passed(1000), denied(100)), reading("a", 1, passed(1010), denied(101)),
