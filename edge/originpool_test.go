@@ -175,7 +175,9 @@ func TestClusterOriginLearnsWhatAProxySays(t *testing.T) {
 		"X_Forwarded_User: forged", "X-Forwarded-For: forged, [2001:db8::1],, 127.0.0.1")
 	trust := func(c *edge.Config) { c.Proxies = loopback }
 	got := sayOnce(t, openInFront(t, openSite, url, trust), request).body
-	for _, want := range []string{"X-Forwarded-Proto: https", "X-Forwarded-User: mara", "X-Forwarded-For: 2001:db8::1"} {
+	for _, want := range []string{
+		"X-Forwarded-Proto: https", "X-Forwarded-User: mara", "X-Forwarded-For: 2001:db8::1",
+	} {
 		if !strings.Contains(got, want+"\r\n") || strings.Contains(got, "forged") {
 			t.Errorf("the origin got\n%s\nwant %s", got, want)
 		}

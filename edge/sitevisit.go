@@ -145,7 +145,8 @@ func (v *siteVisit) IsLast() bool {
 	isAmbiguous := len(r.TransferEncoding) > 0 || !r.ProtoAtLeast(1, 1)
 	isUnwanted := v.isBroken || v.isLast
 	isCrowded := server.origins.IsCrowded(v.door.open.Load())
-	return isAmbiguous || isUnwanted && r.ProtoMajor == 1 || isCrowded || server.leaving.Load() || server.stopping.Load()
+	isEnding := server.leaving.Load() || server.stopping.Load()
+	return isAmbiguous || isUnwanted && r.ProtoMajor == 1 || isCrowded || isEnding
 }
 
 // MakeLast implements site.Visit.

@@ -23,7 +23,11 @@ func originHeaders(lines string) answer.OriginHeaders {
 
 func TestOriginHeadersAreAdapted(t *testing.T) {
 	t.Parallel()
-	const public, private, never = "Cache-Control: public, max-age=9", "Cache-Control: private", "Cache-Control: no-store"
+	const (
+		public  = "Cache-Control: public, max-age=9"
+		private = "Cache-Control: max-age=1, Private"
+		never   = "Cache-Control: no-store"
+	)
 	for name, c := range map[string]struct {
 		domains, asked string
 		status         int
@@ -32,7 +36,7 @@ func TestOriginHeadersAreAdapted(t *testing.T) {
 		"a page":            {public, "", 200, "Cache-Control: max-age=1", public},
 		"a missing page":    {public, "", 404, "", ""},
 		"an error":          {public, "", 503, never, never},
-		"a private page":    {public, "", 200, "Cache-Control: max-age=1, Private", "Cache-Control: max-age=1, Private"},
+		"a private page":    {public, "", 200, private, private},
 		"a page with proof": {public, "", 200, "Cache-Control: no-cache", "Cache-Control: no-cache"},
 		"a cookie":          {public, "", 200, "Set-Cookie: a=1", "Set-Cookie: a=1"},
 		"credentials":       {public, "Authorization", 200, "", ""},
@@ -42,8 +46,12 @@ func TestOriginHeadersAreAdapted(t *testing.T) {
 		"an error's others": {"X-Frame-Options: DENY", "", 500, "", "X-Frame-Options: DENY"},
 		"dropped":           {"", "", 200, "X-Powered-By: PHP|A: b", "A: b"},
 		"hops":              {"", "", 200, "Connection: close, x-hop|X-Hop: 1|Keep-Alive: timeout=5|Upgrade: h2", ""},
-		"an interim answer": {public, "", 103, "Link: </a>|Connection: a|A: 1|Content-Length: 0|X-Powered-By: a", "Link: </a>"},
-		"an upgrade":        {"", "", 101, "Connection: upgrade, a|A: 1|Upgrade: websocket", "Connection: Upgrade|Upgrade: websocket"},
+		"an interim answer": {
+			public, "", 103, "Link: </a>|Connection: a|A: 1|Content-Length: 0|X-Powered-By: a", "Link: </a>",
+		},
+		"an upgrade": {
+			"", "", 101, "Connection: upgrade, a|A: 1|Upgrade: websocket", "Connection: Upgrade|Upgrade: websocket",
+		},
 	} {
 		s := newSite(t)
 		s.frontOrigin(t, func(d *feedpb.Domain) {
@@ -78,8 +86,9 @@ func TestLocationLeadsToTheSite(t *testing.T) {
 		}
 	}
 	for _, location := range []string{
-		"", "/a", "//", "/a?next=http://app.internal/", "http://10.0.0.5:8081/", "http://10.0.0.5/", "ftp://app.internal/",
-		"http://app.internal.example/", "http://app.internal@other.example/", "http://shop.example/", "http://other:8080/",
+		"", "/a", "//", "/a?next=http://app.internal/", "http://10.0.0.5:8081/", "http://10.0.0.5/",
+		"ftp://app.internal/", "http://app.internal.example/", "http://app.internal@other.example/",
+		"http://shop.example/", "http://other:8080/",
 	} {
 		if got := passage.SiteLocation(location, pool); got != location {
 			t.Errorf("%s becomes %s", location, got)

@@ -10,7 +10,8 @@ import (
 )
 
 // Memory returns how many bytes the heap and the stacks of this process can have: the least that the machine, the
-// process's control groups, its resource limits and the runtime's own limit allow. It is math.MaxInt64 if none is known.
+// process's control groups, its resource limits and the runtime's own limit allow.
+// It is math.MaxInt64 if none is known.
 func Memory() int64 { return min(systemMemory(), debug.SetMemoryLimit(-1)) }
 
 // groupMemory returns the least limit of the control groups, of either version, that the process is in or below.

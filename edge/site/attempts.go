@@ -15,7 +15,7 @@ import (
 const (
 	// DefaultRestartWait is the default of Config.RestartWait.
 	DefaultRestartWait = 4 * time.Second
-	// A connection with its handshake may take connectTimeout, or hastyTimeout if there is another server or little hope.
+	// Connecting may take connectTimeout, or hastyTimeout if there is another server or little hope.
 	connectTimeout, hastyTimeout = 10 * time.Second, 3 * time.Second
 	// maxSends is how often servers may get one request, which may be what makes them fail.
 	maxSends = 3

@@ -35,7 +35,7 @@ type connection struct {
 	heads      *bytes.Buffer // what has arrived while the head of the answer is awaited; nil afterwards
 	hasWritten atomic.Bool
 	isBroken   atomic.Bool           // writing has failed
-	wasReset   atomic.Bool           // that was because the server has reset the connection before it had ended its side
+	wasReset   atomic.Bool           // it has failed by a reset that came before the server's end
 	cause      atomic.Pointer[error] // why the edge has closed it; nil: it has not, or not for a failure
 }
 

@@ -36,7 +36,8 @@ func newMetrics() *metrics {
 		places: prometheus.NewDesc("suodi_edge_origin_open_requests_limit",
 			"Requests that may be with origins at a time, by the edge's memory and file descriptors.", nil, nil),
 		up: prometheus.NewDesc("suodi_edge_origin_server_up",
-			"1 while a server of an origin gets requests, 0 while it is left out.", []string{"domain", "path", "server"}, nil),
+			"1 while a server of an origin gets requests, 0 while it is left out.",
+			[]string{"domain", "path", "server"}, nil),
 	}
 }
 
@@ -100,6 +101,7 @@ func (p *Proxy) Collect(to chan<- prometheus.Metric) {
 		if s.GetFailingSince() == 0 {
 			up = 1
 		}
-		to <- prometheus.MustNewConstMetric(p.metrics.up, prometheus.GaugeValue, up, s.GetDomain(), s.GetPath(), s.GetUrl())
+		labels := []string{s.GetDomain(), s.GetPath(), s.GetUrl()}
+		to <- prometheus.MustNewConstMetric(p.metrics.up, prometheus.GaugeValue, up, labels...)
 	}
 }

@@ -25,7 +25,8 @@ type origin struct {
 	pools    []*pool // sorted by path; the first is that of the whole site
 	timeout  time.Duration
 	idleTime time.Duration
-	// loopMark returns what the requests for this site have in CDN-Loop (RFC 8586). One that arrives with it has been here.
+	// loopMark returns what the requests for this site have in CDN-Loop (RFC 8586). One that arrives with it has been
+	// here.
 	loopMark func() string
 
 	// These are the same in all versions.

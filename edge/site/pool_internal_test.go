@@ -26,8 +26,8 @@ var pathCases = map[string][]string{
 		"/blog/..%2Fadmin", "/blog//../admin", "/blog%", "/%2562log",
 	},
 	"/blog": {
-		"/blog", "/blog/", "/blog?a/../..", "/%62log/x", "//blog", "/./blog", "/blog/a/../b", "/blog/a..b/...", "/blog/news",
-		"http://shop.example/blog", "/blog/%zz",
+		"/blog", "/blog/", "/blog?a/../..", "/%62log/x", "//blog", "/./blog", "/blog/a/../b", "/blog/a..b/...",
+		"/blog/news", "http://shop.example/blog", "/blog/%zz",
 	},
 	"/blog/new": {"/blog/new", "/blog//new/a"},
 	"/博客":       {"/%E5%8D%9A%e5%ae%a2/a", "/博客"},
@@ -54,7 +54,8 @@ func TestPoolOfAPath(t *testing.T) {
 	}
 }
 
-// FuzzPoolOfAPath checks that a path's server gets nothing that leaves the path, as net/url or a lenient server reads it.
+// FuzzPoolOfAPath checks that a path's server gets nothing that leaves the path, as net/url or a lenient server
+// reads it.
 func FuzzPoolOfAPath(f *testing.F) {
 	for _, targets := range pathCases {
 		for _, target := range targets {

@@ -157,7 +157,8 @@ func (f *farm) want(method, body string, status int, within time.Duration, seen 
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if gotSeen := strings.Join(f.seen, ", "); got != status || took > within || gotSeen != seen {
-		f.t.Errorf("%s: %d after %s from %q, want %d within %s from %q", method, got, took, gotSeen, status, within, seen)
+		f.t.Errorf("%s: %d after %s from %q, want %d within %s from %q",
+			method, got, took, gotSeen, status, within, seen)
 	}
 	f.seen = nil
 }
@@ -226,7 +227,8 @@ func TestRequestsGoToTheServerWithTheFewestOpen(t *testing.T) {
 		synctest.Wait()
 		f.want("GET", "", 200, 0, "b POST, a GET")
 		f.want("GET", "", 200, 0, "a GET")
-		if urls, host := f.Choose(&answer.Passage{Site: f.site, Host: domain}, "/"); urls[0] != "http://a" || host != domain {
+		urls, host := f.Choose(&answer.Passage{Site: f.site, Host: domain}, "/")
+		if urls[0] != "http://a" || host != domain {
 			t.Errorf("a worker is told %q and %q", urls, host)
 		}
 	})
@@ -265,7 +267,8 @@ func TestAllOf64ServersFail(t *testing.T) {
 			}
 			began := time.Now()
 			status := f.ask("GET", "").status
-			if took := time.Since(began); status < 502 || len(f.seen) != most || m != isSilent && took > 15*time.Second {
+			took := time.Since(began)
+			if status < 502 || len(f.seen) != most || m != isSilent && took > 15*time.Second {
 				t.Errorf("manner %d: status %d after %s from %q", m, status, took, f.seen)
 			}
 		})

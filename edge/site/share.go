@@ -9,8 +9,8 @@ import (
 // The room for open requests is counted in places. A site may take more of them only while it holds at most twice as
 // many as are free, so one that is stuck gets two thirds, the next two thirds of the rest, and there is always room for
 // those that need little. It needs no settings, and no knowledge of how many sites are busy. (Choudhury and Hahne,
-// "Dynamic queue length thresholds for shared-memory packet switches", 1998.) Among the pools of one site, the factor is
-// one.
+// "Dynamic queue length thresholds for shared-memory packet switches", 1998.) One of a site's several pools may hold
+// only as many as are free.
 
 const (
 	// placeSize is the memory of an ordinary request with its connections, buffers and stacks, with TLS on both sides.
