@@ -99,6 +99,11 @@ func bit(b bool) byte {
 // class returns a code point's class.
 func (a *alphabet) class(r rune) int { return a.classes[a.interval(r)] }
 
+// wideClasses returns the classes that have code points beyond ASCII.
+func (a *alphabet) wideClasses() []int {
+	return slices.Compact(slices.Sorted(slices.Values(a.classes[a.interval(utf8.RuneSelf):])))
+}
+
 // interval returns the interval that a code point is in.
 func (a *alphabet) interval(r rune) int {
 	return sort.Search(len(a.from), func(i int) bool { return a.from[i] > r }) - 1

@@ -31,6 +31,10 @@ type automaton struct {
 	number map[state]int
 	rows   [][]int // states by state and column
 
+	wide   []int          // the classes that have code points beyond ASCII
+	alike  map[int]int    // for a set, the first that all these classes lead on from in the same way
+	byWide map[string]int // these first sets, by where the classes lead
+
 	reached []uint32 // instructions that the current walk has reached
 	mark    []uint32 // of each instruction: the last walk that reached it
 	walk    uint32
@@ -73,6 +77,7 @@ func newAutomaton(program *syntax.Prog, work *int) *automaton {
 		}
 	}
 	a.alphabet = newAlphabet(program, a.asks)
+	a.wide, a.alike, a.byWide = a.alphabet.wideClasses(), map[int]int{}, map[string]int{}
 	a.decoder = newDecoder(a.alphabet)
 	a.column, a.columns = a.decoder.columns()
 	a.columns++
@@ -246,9 +251,29 @@ func (a *automaton) read(s state, b byte) state {
 	case to.invalid:
 		return state{set: a.malformed(s.set, 1)}
 	case to.node != 0:
-		return state{s.set, int(to.node)}
+		return state{a.withinCodePoint(s.set), int(to.node)}
 	}
 	return state{set: a.step(s.set, int(to.class))}
+}
+
+// withinCodePoint returns the set that stands for another once a code point of several bytes has begun. Without this,
+// each letter of a list of words would have its own states for the bytes of code points that end the word anyway.
+func (a *automaton) withinCodePoint(set int) int {
+	if set == matched {
+		return matched
+	}
+	if first, isKnown := a.alike[set]; isKnown {
+		return first
+	}
+	var key []byte
+	for _, class := range a.wide {
+		key = binary.AppendVarint(key, int64(a.step(set, class)))
+	}
+	if _, isKnown := a.byWide[string(key)]; !isKnown {
+		a.byWide[string(key)] = set
+	}
+	a.alike[set] = a.byWide[string(key)]
+	return a.alike[set]
 }
 
 var errWork = errors.New("compiling this pattern, or the patterns of all rules together, takes too much work: use fewer repetitions")

@@ -43,6 +43,8 @@ const (
 const (
 	// indexFrom is how many rules a set has at least if it gets an index.
 	indexFrom = 16
+	// indexFromSize is how many bytes of conditions give fewer rules one: their tables may not fit elsewhere.
+	indexFromSize = 1536
 	// maxIndex is the size of records, beginnings, tables and URLs together, and maxTree that of the trees. With the
 	// other tables they stay within a module's memory.
 	maxIndex = 2 << 20
@@ -90,7 +92,11 @@ type fork struct {
 
 // planIndex decides which rules go into an index, if any.
 func (g *generator) planIndex(rs *RuleSet, conditions []*checked) {
-	if rs.Paths != abi.AllPaths || len(rs.Rules) < indexFrom {
+	size := 0
+	for i := range rs.Rules {
+		size += len(rs.Rules[i].When)
+	}
+	if rs.Paths != abi.AllPaths || len(rs.Rules) < indexFrom && size < indexFromSize {
 		return
 	}
 	x := &index{tests: map[int][]addressTest{}, rests: map[string]restTable{}, room: maxIndex}
