@@ -44,7 +44,13 @@ func (m *filterChange) rememberSecrets(version *statepb.FilterVersion) {
 // stagedVersion returns the cluster version that a pushed filter requires: older nodes cannot read every manifest.
 func stagedVersion(op *statepb.Operation) uint32 {
 	var whole abi.Manifest
-	if json.Unmarshal(op.GetStageFilter().GetManifest(), &whole) == nil && len(whole.Novelties()) > 0 {
+	if json.Unmarshal(op.GetStageFilter().GetManifest(), &whole) != nil {
+		return 0
+	}
+	switch {
+	case len(whole.SiteNovelties()) > 0:
+		return SiteRulesVersion
+	case len(whole.Novelties()) > 0:
 		return AnswersVersion
 	}
 	return 0

@@ -68,6 +68,8 @@ func (v *visit) answerVerdict() flow {
 		return stop
 	case v.verdict.Err == abi.ErrTooLarge: //nolint:errorlint // Every visit passes here, and the host never wraps it.
 		return v.showBadRequest(statusHeadersTooLarge)
+	case v.verdictNeedsMissing() && !v.isKnownMissing():
+		return v.askOriginBeforeVerdict()
 	case v.verdict.Action == abi.Deny:
 		return v.answerDenied()
 	case v.verdict.Action == abi.Guide:

@@ -27,6 +27,8 @@ type Answer struct {
 	Add string `json:"add,omitempty"`
 	// App says that a route's URL opens an app. Visitors get a button for it, and one for the link's own destination.
 	App bool `json:"app,omitempty"`
+	// IfMissing says that on a site a route or a deny applies only if the origin answers 404 or 410.
+	IfMissing bool `json:"if_missing,omitempty"`
 }
 
 // RedirectStatuses returns the statuses that an answer may give a redirect.

@@ -16,6 +16,7 @@ import (
 //	cookie variant                  a cookie
 //	value utm_source                a parameter of the query, percent-decoded
 //	path                            the path, percent-decoded
+//	merged_path                     the same with one slash for each run of slashes
 //	method                          an AskedFact
 //	referrer_host in competitors    whether one of these or another text is on a list
 //	ip in datacentres               the same for the visitor's address and a list of networks
@@ -41,7 +42,12 @@ type source struct {
 	text func(v *Visit) []byte // nil: it also depends on a name, or is decoded
 }
 
+// AskMergedPath asks for the path as web servers compare it.
+const AskMergedPath = "merged_path"
+
 var sources = map[string]*source{
+	AskMergedPath: {fact: FactPath},
+
 	"header": {}, "cookie": {}, "value": {fact: FactQuery}, "path": {fact: FactPath}, "ip": {fact: FactIP},
 	"country":        {FactCountry, func(v *Visit) []byte { return v.Country[:] }},
 	"region":         {FactCountry, func(v *Visit) []byte { return v.Region }},
@@ -172,6 +178,8 @@ func (v *Visit) text(a *Ask, room []byte) (text []byte) {
 		return decoded(queryValue(v.Query, a.Name), room[:min(MaxAsked, len(room))], true)
 	case a.From == "path":
 		return decoded(v.Path, room[:min(MaxAsked, len(room))], false)
+	case a.From == AskMergedPath:
+		return mergedPath(v.Path, room[:min(MaxAsked, len(room))])
 	case v.More == nil:
 		return nil
 	case a.From == "header":
@@ -226,6 +234,24 @@ func decoded(text, room []byte, query bool) []byte {
 		}
 	}
 	return room[:n]
+}
+
+// mergedPath writes a percent-decoded path into room, as far as it fits, with one slash for each run of them.
+func mergedPath(path, room []byte) []byte {
+	merged := room[:0]
+	for len(path) > 0 && len(merged) < len(room) {
+		var next [1]byte
+		decoded(path, next[:], false)
+		isEscape := len(path) > 2 && path[0] == '%' && isHex(path[1]) && isHex(path[2])
+		if isEscape {
+			path = path[2:]
+		}
+		path = path[1:]
+		if next[0] != '/' || len(merged) == 0 || merged[len(merged)-1] != '/' {
+			merged = append(merged, next[0])
+		}
+	}
+	return merged
 }
 
 func lower(text []byte) {

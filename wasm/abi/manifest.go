@@ -231,6 +231,19 @@ func (m Manifest) Novelties() []string {
 	return novelties
 }
 
+// SiteNovelties returns what the filter uses that only edges from feed.LevelPools on know, as rule sets write it.
+func (m Manifest) SiteNovelties() (novelties []string) {
+	if slices.ContainsFunc(m.Answers, func(a Answer) bool { return a.IfMissing }) {
+		novelties = append(novelties, "if_missing")
+	}
+	isMerged := func(p Pattern) bool { return p.Of == AskMergedPath }
+	asksMerged := slices.ContainsFunc(m.Asked(), func(a Ask) bool { return a.From == AskMergedPath })
+	if asksMerged || slices.ContainsFunc(m.Patterns, isMerged) {
+		novelties = append(novelties, "merge_slashes")
+	}
+	return novelties
+}
+
 // Summary returns the manifest without the patterns of a site, which may be thousands, and which only hosts need. It
 // needs the same facts.
 func (m Manifest) Summary() Manifest {

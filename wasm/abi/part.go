@@ -134,6 +134,8 @@ func (p *Pattern) text(v *Visit) []byte {
 	switch of.From {
 	case "path":
 		text = v.Path
+	case AskMergedPath:
+		return mergedPath(v.Path, make([]byte, len(v.Path)))
 	case "value":
 		text = queryValue(v.Query, of.Name)
 	case OfQuery:

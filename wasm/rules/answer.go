@@ -106,12 +106,23 @@ func (r *reader) checkAnswer(a *answerSource, action abi.Action) {
 	}
 }
 
+// checkIfMissing refuses a rule that cannot wait for the origin's answer.
+func (r *reader) checkIfMissing(rule *Rule, at *yaml.Node) {
+	switch {
+	case !rule.IfMissing || rule.Then == abi.Count:
+	case rule.Then != abi.Route && rule.Then != abi.Deny:
+		r.fail(at, "only route and deny can have if_missing, not %s", rule.Then)
+	case rule.limit != nil:
+		r.fail(at, "if_missing and limit cannot be used together")
+	}
+}
+
 // escape percent-encodes a text as templates do their values.
 func escape(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
 
 // answered returns a verdict with the rule's answer, which it adds to the manifest's unless that has it.
 func (g *generator) answered(verdict abi.Verdict, rule *Rule) (abi.Verdict, error) {
-	answer := abi.Answer{Status: rule.answer.status, Headers: rule.answer.headers}
+	answer := abi.Answer{Status: rule.answer.status, Headers: rule.answer.headers, IfMissing: rule.IfMissing}
 	if rule.Then == abi.Route {
 		answer.App = opensApp(rule.To)
 	}
@@ -131,7 +142,7 @@ func (g *generator) answered(verdict abi.Verdict, rule *Rule) (abi.Verdict, erro
 			abi.MaxAdded,
 		)
 	}
-	if answer.Status == 0 && len(answer.Headers) == 0 && answer.Add == "" && !answer.App {
+	if answer.Status == 0 && len(answer.Headers) == 0 && answer.Add == "" && !answer.App && !answer.IfMissing {
 		return verdict, nil
 	}
 	at := slices.IndexFunc(g.answers, func(other abi.Answer) bool { return reflect.DeepEqual(answer, other) })

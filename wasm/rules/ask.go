@@ -97,6 +97,9 @@ func sentByPrograms(name string) bool {
 // asked generates a reference to the answer to an ask: 0 if it is empty.
 func (g *generator) asked(e ast.Expr, ask string) (c code, err error) {
 	g.depends = true
+	if ask == decodedPath.of && g.mergesSlashes {
+		ask = abi.AskMergedPath
+	}
 	at := slices.Index(g.asks, ask)
 	if at < 0 {
 		at, g.asks = len(g.asks), append(g.asks, ask)

@@ -121,7 +121,7 @@ func (g *generator) rules(rs *RuleSet) error {
 	if err != nil {
 		return err
 	}
-	g.paths = rs.Paths
+	g.paths, g.mergesSlashes = rs.Paths, rs.MergesSlashes
 	g.planIndex(rs, conditions)
 	var trees []ast.Expr
 	for i, c := range conditions {

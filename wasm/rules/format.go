@@ -17,9 +17,9 @@ import (
 
 // The order of fields in a formatted rule set; others keep theirs.
 var (
-	setOrder   = []string{"name", "fail", "paths", "params", "rules", "tests"}
+	setOrder   = []string{"name", "fail", "paths", "merge_slashes", "params", "rules", "tests"}
 	paramOrder = []string{"type", "default", "required", "secret", "doc"}
-	ruleOrder  = []string{"name", "when", "then", "limit", "by", "to", "status", "add", "headers", "reason", "page"}
+	ruleOrder  = []string{"name", "when", "then", "limit", "by", "to", "status", "if_missing", "add", "headers", "reason", "page"}
 	caseOrder  = []string{
 		"name",
 		"visit",

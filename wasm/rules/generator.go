@@ -30,8 +30,11 @@ type generator struct {
 	work      int               // remaining work for patterns
 	warnings  []error
 
-	codes    map[string]abi.Reason // for the manifest
-	answers  []abi.Answer          // likewise
+	codes   map[string]abi.Reason // for the manifest
+	answers []abi.Answer          // likewise
+
+	mergesSlashes bool // as in RuleSet
+
 	searches searches
 	index    *index            // nil: all rules are code
 	paths    string            // as the rule set says

@@ -18,6 +18,9 @@ var groupNumber = regexp.MustCompile(`^[1-9]$`)
 
 // noteMatched keeps a pattern of the current condition for the groups in the rule's URL.
 func (g *generator) noteMatched(p abi.Pattern) {
+	if p.Of == decodedPath.of && p.Decoded && g.mergesSlashes {
+		p.Of = abi.AskMergedPath
+	}
 	if !slices.Contains(g.matched, p) {
 		g.matched = append(g.matched, p)
 	}

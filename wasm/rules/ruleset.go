@@ -63,6 +63,8 @@ type RuleSet struct {
 	Params map[string]abi.Param
 	Rules  []Rule
 	Tests  []Case
+	// MergesSlashes says that visit.path.decoded() has one slash for each run of them.
+	MergesSlashes bool
 
 	source *source
 }
@@ -77,7 +79,9 @@ type Rule struct {
 	Page   abi.Page // of a deny
 	// Limit is how many visits in a time the rule lets go on; it applies to those beyond. 0 seconds: none.
 	Limit abi.Counted
-	Line  int // where it begins in the source
+	// IfMissing says that on a site the rule applies only if the origin answers 404 or 410.
+	IfMissing bool
+	Line      int // where it begins in the source
 
 	when, to, limit *yaml.Node
 	answer          *answerSource
@@ -151,7 +155,8 @@ func parse(text []byte) (*RuleSet, error) {
 				rs.Paths = n.Value
 			}
 		},
-		"params": func(n *yaml.Node) { rs.Params = r.params(n) },
+		"merge_slashes": func(n *yaml.Node) { rs.MergesSlashes = r.boolean(n, "merge_slashes") },
+		"params":        func(n *yaml.Node) { rs.Params = r.params(n) },
 		"rules": func(n *yaml.Node) {
 			r.list(n, "rules", ruleLimit(root), func(item *yaml.Node) { rs.Rules = append(rs.Rules, r.rule(item)) })
 		},
@@ -193,7 +198,7 @@ func (r *reader) rule(n *yaml.Node) Rule {
 	rule := Rule{Line: n.Line, answer: &answerSource{}}
 	errorsBefore := len(r.errs)
 	hasAction := false
-	var reason, to, page *yaml.Node
+	var reason, to, page, ifMissing *yaml.Node
 	ok := r.mapping(n, "a rule", r.answerFields(rule.answer, map[string]field{
 		"name": func(n *yaml.Node) { rule.Name = r.text(n, "name", MaxName) },
 		"when": func(n *yaml.Node) {
@@ -219,9 +224,10 @@ func (r *reader) rule(n *yaml.Node) Rule {
 				rule.Limit.By = n.Value
 			}
 		},
-		"exact":  func(n *yaml.Node) { rule.Limit.Exact = r.boolean(n, "exact") },
-		"to":     func(n *yaml.Node) { to, rule.to, rule.To = n, n, r.url(n) },
-		"reason": func(n *yaml.Node) { reason, rule.Reason = n, r.reason(n) },
+		"if_missing": func(n *yaml.Node) { ifMissing, rule.IfMissing = n, r.boolean(n, "if_missing") },
+		"exact":      func(n *yaml.Node) { rule.Limit.Exact = r.boolean(n, "exact") },
+		"to":         func(n *yaml.Node) { to, rule.to, rule.To = n, n, r.url(n) },
+		"reason":     func(n *yaml.Node) { reason, rule.Reason = n, r.reason(n) },
 		"page": func(n *yaml.Node) {
 			if page = n; r.choice(n, "page", string(abi.PageNotFound)) >= 0 {
 				rule.Page = abi.PageNotFound
@@ -230,6 +236,7 @@ func (r *reader) rule(n *yaml.Node) Rule {
 	}))
 	if hasAction {
 		r.checkAnswer(rule.answer, rule.Then)
+		r.checkIfMissing(&rule, ifMissing)
 	}
 	switch {
 	case !ok:

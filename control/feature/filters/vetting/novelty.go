@@ -17,6 +17,11 @@ func (a *Admitter) CheckEdgesRun(candidate *Candidate) error {
 			return err
 		}
 	}
+	if novelties := manifest.SiteNovelties(); len(novelties) > 0 {
+		if err := a.checkLevel(feed.LevelPools, strings.Join(novelties, ", ")); err != nil {
+			return err
+		}
+	}
 	novelties := manifest.Novelties()
 	if len(novelties) == 0 {
 		return nil
