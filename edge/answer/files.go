@@ -12,6 +12,8 @@ const (
 	typeJSON = "application/json"
 )
 
+const pathRobots = "/robots.txt"
+
 // defaultRobots allows crawlers to follow links.
 const defaultRobots = "User-agent: *\nDisallow:\n"
 
@@ -53,7 +55,7 @@ func filesOf(message *feedpb.Domain) fileSet {
 		return files
 	}
 	robots := cmp.Or(message.GetRobotsTxt(), defaultRobots)
-	files.put("/robots.txt", &file{contentType: typeText, body: []byte(robots)})
+	files.put(pathRobots, &file{contentType: typeText, body: []byte(robots)})
 	return files
 }
 

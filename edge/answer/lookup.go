@@ -37,6 +37,8 @@ func (v *visit) lookUp() flow {
 	switch {
 	case !found && (!wasComplete || !links.Complete()): // a file that was damaged meanwhile may have held the link
 		return v.showUnavailable(outcomeIncomplete)
+	case !found && v.hasDoubledSlashes():
+		return v.lookUpMerged()
 	case !found:
 		return v.findVacancy(vacancySlug)
 	case record == nil: // a newer control plane has written it

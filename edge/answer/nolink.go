@@ -16,6 +16,7 @@ const (
 	vacancyRoot                   // the bare domain
 	vacancyLong                   // a path that is longer than any slug
 	vacancyDotPath                // a path that begins with a dot and is not one of the edge's own
+	vacancyOwnFile                // a file that the edge has only by default
 )
 
 // stepsWithoutLink are the steps of such a visit, once the filters that see it are bound.
@@ -34,6 +35,11 @@ func (v *visit) findVacancy(found vacancy) flow {
 	for _, place := range v.chain.SeeingAllPaths() {
 		v.boundFilters = append(v.boundFilters, boundFilter{place: place, params: v.chain.ParamsAt(place)})
 	}
+	return v.bindDomainAt(found)
+}
+
+// bindDomainAt adds the domain's filters that see such a visit, and answers it if no filter does.
+func (v *visit) bindDomainAt(found vacancy) flow {
 	for _, filter := range v.domain.filters {
 		if place, active := v.chain.Named(filter.name); active && v.chain.SeesAllPathsAt(place) {
 			v.boundFilters = append(v.boundFilters, boundFilter{place: place, params: filter.params})
@@ -52,6 +58,8 @@ func (v *visit) answerVacancy(found vacancy) flow {
 	switch {
 	case v.domain.site != nil && (found != vacancyRoot || v.post || len(v.domain.rootURL) == 0):
 		return v.passToOrigin()
+	case found == vacancyOwnFile:
+		return v.answerReserved(v.request.path())
 	case found == vacancySlug:
 		return v.showNotFound(outcomeNotFound)
 	case found == vacancyLong:
@@ -82,6 +90,7 @@ func (v *visit) runWithoutLink() flow {
 			break
 		}
 	}
+	v.ignoreRefusalOfFile()
 	return v.answerVerdict()
 }
 

@@ -49,7 +49,7 @@ func TestSiteHasNoHabits(t *testing.T) {
 	s.wantStatuses(t, map[string]int{
 		"GET /plain": 302, "HEAD /plain?a": 302, "GET /docs": 302, "GET /docs/": 302, "GET /docs/a/": 302,
 
-		"GET /plain+": passed, "GET /plain/": passed, "GET /plain.": passed, "GET //plain": passed,
+		"GET /plain+": passed, "GET /plain/": passed, "GET /plain.": passed,
 		"GET /plain%0A": passed, "GET /plain%20and": passed,
 		"GET /": passed, "GET /robots.txt": passed, "GET /favicon.ico": passed, "GET /nowhere": passed,
 		"GET /%c4%e3": passed, "GET /" + strings.Repeat("a", 5000): passed,

@@ -66,6 +66,9 @@ func (v *visit) readKey() flow {
 	if v.post && string(path) == pathSale {
 		return v.answerPostedSale()
 	}
+	if v.isUnwantedFile(path) {
+		return v.offerFileToFilters()
+	}
 	if v.answerReserved(path) == proceed {
 		return v.readSlug(path)
 	}
