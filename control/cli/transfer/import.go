@@ -30,16 +30,17 @@ const importTries = 5
 type importing struct {
 	*command.Line
 	*command.Session
-	name    string // of the file; - is standard input
-	file    *os.File
-	size    int64     // bytes; 0: unknown
-	written time.Time // modification time of the file when it was opened
-	hash    string
-	request client.ImportLinksRequest
-	resume  bool
-	lost    bool // the connection was lost at least once
-	sent    atomic.Int64
-	started time.Time
+	name     string // of the file; - is standard input
+	file     *os.File
+	size     int64     // bytes; 0: unknown
+	written  time.Time // modification time of the file when it was opened
+	hash     string
+	request  client.ImportLinksRequest
+	resume   bool
+	rowsFile string // where the notes on rows are saved; "": nowhere
+	lost     bool   // the connection was lost at least once
+	sent     atomic.Int64
+	started  time.Time
 }
 
 // ImportCommand returns the command import.
@@ -65,6 +66,7 @@ Try it first:      suodi import links.csv --dry-run
 Columns by name:   suodi import links.csv --map Target=url --map Alias=slug
 With a template:   suodi import links.csv --template poster
 Another domain:    suodi import links.csv --domain old.example=go.example.com
+Keep the report:   suodi import nginx.conf --dry-run --save-rows rows.csv
 After Ctrl-C:      suodi import links.csv --resume
 From a service:    suodi import --from shlink --from-url https://s.example --from-token KEY
 Check the result:  suodi import verify links.csv --old https://s.example --edge 127.0.0.1:8080
@@ -101,6 +103,7 @@ invalid.`,
 	flags.StringVar(&m.request.Template, "template", "", "`name` of a template for fields that are missing or empty in a row")
 	flags.BoolVar(&m.request.DryRun, "dry-run", false, "show what would be imported, without changing anything")
 	flags.BoolVar(&m.resume, "resume", false, "resume an interrupted import of this file")
+	flags.StringVar(&m.rowsFile, "save-rows", "", "`file` for all rows that failed or have a note, as CSV")
 	from.flags(flags)
 	usage.Complete(cmd, "format", cobra.FixedCompletions(formatNames(exchange.Formats()), cobra.ShellCompDirectiveNoFileComp))
 	usage.Complete(cmd, "on-conflict", cobra.FixedCompletions([]string{"fail", "skip", "update"}, cobra.ShellCompDirectiveNoFileComp))
@@ -119,6 +122,9 @@ func formatNames(formats []exchange.Format) (names []string) {
 // run imports one file.
 func (m *importing) run(ctx context.Context, name string) (err error) {
 	m.name = name
+	if err := m.checkRowsFile(); err != nil {
+		return err
+	}
 	m.request.Name = "standard input"
 	if name != "-" {
 		m.request.Name = strings.ToValidUTF8(filepath.Base(name), "\ufffd")
@@ -136,7 +142,8 @@ func (m *importing) run(ctx context.Context, name string) (err error) {
 			return err
 		}
 	}
-	return m.finish(m.sendAll(ctx))
+	job, err := m.sendAll(ctx)
+	return m.finish(ctx, job, err)
 }
 
 // open opens the file and hashes it, so that its import can be resumed.

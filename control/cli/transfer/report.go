@@ -50,7 +50,7 @@ func wholeJob(job *client.ImportJob) any {
 }
 
 // finish reports the result of an import.
-func (m *importing) finish(job *client.ImportJob, err error) error {
+func (m *importing) finish(ctx context.Context, job *client.ImportJob, err error) error {
 	if errors.Is(err, context.Canceled) {
 		return m.interrupted()
 	}
@@ -70,6 +70,9 @@ func (m *importing) finish(job *client.ImportJob, err error) error {
 			return err
 		}
 	} else if err := m.report(job); err != nil {
+		return err
+	}
+	if err := m.saveRows(ctx, job); err != nil {
 		return err
 	}
 	if m.hasChanged() {
@@ -128,7 +131,7 @@ func (m *importing) report(job *client.ImportJob) error {
 	}
 	for i, note := range job.Problems {
 		if i == shownRows {
-			m.Say("… GET /v1/imports/%s/rows lists them all", job.ID)
+			m.Say("… --save-rows FILE saves them all, and GET /v1/imports/%s/rows lists them", job.ID)
 			break
 		}
 		m.Say("%s", noteLine(note))
