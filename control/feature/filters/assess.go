@@ -12,6 +12,7 @@ import (
 	"suodi/control/feature/filters/guard"
 	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/filters/vetting"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -35,9 +36,10 @@ func awaitForecast(ctx context.Context, pending *forecast.Pending) *forecast.For
 	return &translated
 }
 
-// assessVersion assesses the operation that puts a version in force.
+// assessVersion assesses the operation that puts a version in force. If it can decide the visits of only one domain,
+// that is given.
 func (s *Service) assessVersion(
-	ctx context.Context, check *GuardCheck, candidate *vetting.Candidate, operation *statepb.Operation,
+	ctx context.Context, check *GuardCheck, candidate *vetting.Candidate, only link.Domain, operation *statepb.Operation,
 ) error {
 	var known []guard.Finding
 	halted, err := s.Guard.Assessor.HaltReason(ctx, candidate)
@@ -50,7 +52,8 @@ func (s *Service) assessVersion(
 	if candidate.MayRunOutOfFuel() {
 		known = append(known, guard.Finding(fmt.Sprintf("this version of %s can run out of fuel on long requests", candidate.Name)))
 	}
-	return check.Assess(ctx, guard.Change{Kind: "filter", Name: candidate.Name, Make: guard.By(operation)}, known...)
+	change := guard.Change{Kind: "filter", Name: candidate.Name, Domain: only, Make: guard.By(operation)}
+	return check.Assess(ctx, change, known...)
 }
 
 // assessRollback assesses a rollback, unless it only ends a canary: nothing must delay that.

@@ -143,7 +143,7 @@ func (s *Service) promoteFilter(ctx context.Context, in *promoteInput) (*filterO
 		if err := s.place(ctx, candidate, promote.Placing); err != nil {
 			return nil, err
 		}
-		return operation, s.assessVersion(ctx, check, candidate, operation)
+		return operation, s.assessVersion(ctx, check, candidate, "", operation)
 	})
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"suodi/control/feature/filters/vetting"
 	"suodi/control/protocol/feed"
 	"suodi/control/protocol/feed/feedpb"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/control/state/statepb"
 	"suodi/raftstore"
@@ -35,6 +36,9 @@ type pushFilterInput struct {
 	Chain       string  `query:"chain" enum:"no,yes" doc:"With promote. no: never append the filter to the chain; it runs only where it is bound by name. yes: append it. Default: append it when its first version is activated, unless it is bound by name, was removed from the chain, or no was set before."`
 	Forecast    string  `query:"forecast" enum:"0,1" doc:"Whether to report how it would have changed the outcome of recent visits. Default: if an edge can supply visits; 1: always, with the reason if it is unavailable; 0: never."`
 	RawBody     []byte
+
+	// domain is the only one whose visits the version decides, as those of imports do; empty: any.
+	domain link.Domain
 }
 
 // Values of a push's parameters.
@@ -103,7 +107,7 @@ func (s *Service) pushFilter(ctx context.Context, in *pushFilterInput) (*endpoin
 		}
 		stage, err := s.stageOperation(ctx, in, candidate, expected)
 		if err == nil && stage.GetPromote() {
-			err = s.assessVersion(ctx, check, candidate, rehearsedPush(stage, candidate))
+			err = s.assessVersion(ctx, check, candidate, in.domain, rehearsedPush(stage, candidate))
 		}
 		if err == nil && stage.GetModule() == nil {
 			err = s.uploadParts(ctx, stage, candidate)

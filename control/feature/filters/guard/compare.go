@@ -36,7 +36,7 @@ func (c *comparison) open(ctx context.Context) (err error) {
 	browser, _ := c.before.setup.Platforms.ByID(visit.Browser)
 	c.browser = browser.Number
 	for _, s := range []*side{c.before, c.after} {
-		if s.edge, err = model.Open(ctx, s.setup, model.Config{}); err != nil {
+		if s.edge, err = model.Open(ctx, s.setup, model.Config{Domain: c.change.Domain}); err != nil {
 			return err
 		}
 	}

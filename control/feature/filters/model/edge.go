@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"suodi/control/protocol/link"
 	"suodi/control/protocol/list"
 	"suodi/edge/answer"
 	"suodi/wasm"
@@ -24,6 +25,9 @@ type Config struct {
 	RefusesGo bool
 	// UserAgents is how many of them are remembered, so that they are not parsed again; default 4,096.
 	UserAgents int
+	// Domain is the only one that is expected to be asked; empty: any. The filters that others bind are not compiled
+	// until a request is for another host.
+	Domain link.Domain
 }
 
 // Edge answers requests by a Setup. It is for one goroutine.
@@ -78,7 +82,9 @@ func Open(ctx context.Context, setup *Setup, config Config) (*Edge, error) {
 	if config.Detail == Explained {
 		e.premises.Facts = abi.KnownFacts
 	}
-	e.bound.addOfDomains(setup.domains)
+	e.bound.addOfDomains(slices.DeleteFunc(slices.Clone(setup.domains), func(domain answer.Domain) bool {
+		return config.Domain != "" && domain.Name != string(config.Domain)
+	}))
 	if err := e.install(ctx); err != nil {
 		return nil, errors.Join(err, e.Close())
 	}
@@ -112,8 +118,12 @@ func (e *Edge) Answer(ctx context.Context, request *Request) (*Result, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if e.config.Domain != "" && answer.HostName(request.Host) != string(e.config.Domain) {
+		e.config.Domain = ""
+		e.bound.addOfDomains(e.setup.domains)
+	}
 	e.foresee(request)
-	for e.bound.hasGrown { // The visit has found a link that binds another filter.
+	for e.bound.hasGrown { // The visit has found a link or a domain that binds another filter.
 		if err := e.install(ctx); err != nil {
 			return nil, err
 		}
