@@ -12,6 +12,7 @@ import (
 	"suodi/control/feature/filters/vetting"
 	"suodi/control/feature/transfer/bulk"
 	"suodi/control/feature/transfer/exchange"
+	"suodi/control/feature/transfer/patterns"
 	"suodi/control/protocol/link"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
@@ -53,7 +54,10 @@ func (r *ruleImport) Admit(set exchange.RuleSet) (mistakes []exchange.Mistake, e
 	if err != nil || outcome == unchanged || outcome == skipped {
 		return nil, err
 	}
-	err = r.filters.AdmitImported(r.ctx, set.Name, set.Source)
+	isTooNew, err := r.filters.AdmitImported(r.ctx, set.Name, set.Source)
+	if isTooNew {
+		return nil, exchange.TooNewError{Reason: err}
+	}
 	refusal, isRefused := errors.AsType[*vetting.Refusal](err)
 	if !isRefused || len(refusal.Remarks) == 0 {
 		return nil, err
@@ -83,6 +87,8 @@ func (r *ruleImport) outcome(ctx context.Context, set exchange.RuleSet) (string,
 		return unchanged, nil
 	case r.conflict == statepb.Conflict_CONFLICT_UPDATE:
 		return updated, nil
+	case string(source) == strings.Replace(string(set.Source), patterns.MergesSlashes+"\n", "", 1):
+		return unchanged, nil // It is what the same file gave before all edges could merge slashes.
 	case r.conflict == statepb.Conflict_CONFLICT_SKIP:
 		return skipped, nil
 	}
@@ -98,7 +104,8 @@ func (r *ruleImport) put(ctx context.Context, set exchange.RuleSet) (done bulk.R
 	}
 	binds := r.links.Grant.Has(auth.Admin)
 	if done.Outcome != unchanged {
-		done.Warnings, err = r.filters.PushImported(ctx, set.Name, set.Source, binds)
+		imported := filters.Imported{Name: set.Name, Domain: set.Domain, Source: set.Source}
+		done.Warnings, err = r.filters.PushImported(ctx, imported, binds)
 	}
 	if err != nil || !binds {
 		return done, err

@@ -5,7 +5,9 @@ import (
 	"errors"
 
 	"suodi/control/api/endpoint"
+	"suodi/control/feature/filters/namedlist"
 	"suodi/control/feature/filters/vetting"
+	"suodi/control/protocol/link"
 	"suodi/control/state"
 	"suodi/raftstore"
 )
@@ -29,31 +31,45 @@ func (s *Service) SourceInForce(ctx context.Context, name string) (source []byte
 	return source, exists, err
 }
 
-// AdmitImported returns why a rule set could not be put in force, or nil.
-func (s *Service) AdmitImported(ctx context.Context, name string, source []byte) error {
+var errNotFinalized = errors.New("the cluster has not finished its upgrade; run `suodi cluster finalize` first")
+
+// AdmitImported returns why a rule set could not be put in force, or nil. It isTooNew if upgrades would change that.
+func (s *Service) AdmitImported(ctx context.Context, name string, source []byte) (isTooNew bool, err error) {
 	version, err := endpoint.Latest(ctx, s.Core, state.ClusterVersion)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if version < state.AnswersVersion {
-		return errors.New("the cluster has not finished its upgrade; run `suodi cluster finalize` first")
+		return true, errNotFinalized
 	}
 	candidate, err := s.admitter.AdmitRules(ctx, name, source)
 	if err != nil {
-		return err
+		return false, err
 	}
-	return s.admitter.CheckEdgesRun(candidate)
+	if version < state.SiteRulesVersion && len(namedlist.ManifestOf(candidate.Manifest).SiteNovelties()) > 0 {
+		return true, errNotFinalized
+	}
+	err = s.admitter.CheckEdgesRun(candidate)
+	return err != nil, err
+}
+
+// Imported is a rule set that leaves all domains alone but one.
+type Imported struct {
+	Name   string
+	Domain link.Domain
+	Source []byte
 }
 
 // PushImported puts a rule set in force, in the chain unless it is to be bound. It returns the guard's warnings.
-func (s *Service) PushImported(ctx context.Context, name string, source []byte, isBound bool) ([]string, error) {
+func (s *Service) PushImported(ctx context.Context, set Imported, isBound bool) ([]string, error) {
 	in := &pushFilterInput{
 		ContentType: "application/yaml",
 		Promote:     promoteAll,
 		Forecast:    neverForecast,
-		RawBody:     source,
+		RawBody:     set.Source,
+		domain:      set.Domain,
 	}
-	in.Name = name
+	in.Name = set.Name
 	if isBound {
 		in.Chain = "no"
 	}

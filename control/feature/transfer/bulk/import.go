@@ -16,6 +16,7 @@ import (
 	"suodi/control/state"
 	"suodi/control/state/catalog"
 	"suodi/control/state/statepb"
+	"suodi/raftstore"
 )
 
 // File is a file that is being uploaded.
@@ -152,6 +153,9 @@ func (j *Jobs) Import(ctx context.Context, in Import) (*Job, error) {
 // putRules puts the file's rule sets in force. That comes last: before its links exist, patterns would take their
 // addresses, and browsers remember that.
 func (m *importRun) putRules(ctx context.Context, put func(context.Context, exchange.RuleSet) (RuleSet, error)) error {
+	if err := m.withdrawFailed(ctx); err != nil {
+		return err
+	}
 	for _, set := range m.reader.RuleSets() {
 		done, err := put(ctx, set)
 		if err != nil {
@@ -162,6 +166,24 @@ func (m *importRun) putRules(ctx context.Context, put func(context.Context, exch
 		m.mu.Unlock()
 	}
 	return nil
+}
+
+// withdrawFailed takes the rules of rows whose links have failed out of the rule sets.
+func (m *importRun) withdrawFailed(ctx context.Context) error {
+	job := m.current()
+	if len(m.reader.RuleSets()) == 0 || job.GetFailed() == 0 {
+		return nil
+	}
+	if err := m.store.ReadLatest(ctx, func(raftstore.Reader) error { return nil }); err != nil {
+		return err // This node may not have the last notes yet.
+	}
+	failed := map[uint64]bool{}
+	err := m.EachNote(ctx, job, func(note *statepb.RowNote) bool {
+		failed[note.GetRow()] = failed[note.GetRow()] || note.GetFailed()
+		return true
+	})
+	m.reader.Withdraw(failed)
+	return err
 }
 
 // request returns the SHA-256 that identifies an import: it is the same for all requests that may

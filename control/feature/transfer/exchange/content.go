@@ -22,6 +22,7 @@ func (r *Reader) fieldsOf(names []string, rows [][]string) []meaning {
 			c.field = settle(normalName(name), c.field, columnOf(rows, i))
 		}
 	}
+	preferOwnNames(names, columns)
 	named := slices.IndexFunc(columns, func(c meaning) bool { return c.field == "url" })
 	if named >= 0 && (columns[named].told || !allOf(columnOf(rows, named), isWord)) {
 		return columns
@@ -38,6 +39,37 @@ func (r *Reader) fieldsOf(names []string, rows [][]string) []meaning {
 		}
 	}
 	return columns
+}
+
+// movedNames are what people call the columns in a table of pages that have moved.
+var movedNames = func() map[string]string {
+	names := map[string]string{}
+	for field, list := range map[string]string{
+		"slug": "oldpath oldaddress oldlink oldpage olduri frompath sourcepath redirectsource alterpfad alteseite " +
+			"旧地址 旧网址 旧链接 旧路径 旧url 原路径 源地址 舊地址 舊網址 舊連結",
+		"url": "newpath newaddress newlink newpage newuri topath targetpath destinationpath redirecttarget redirectsto " +
+			"neuerpfad neueseite 新地址 新网址 新链接 新路径 新url 目标地址 目标路径 新網址 新連結",
+	} {
+		for name := range strings.FieldsSeq(list) {
+			names[name] = field
+		}
+	}
+	return names
+}()
+
+// preferOwnNames ignores a column with one of movedNames if another column has its field.
+func preferOwnNames(names []string, columns []meaning) {
+	isMoved := func(i int) bool { return !columns[i].told && movedNames[normalName(names[i])] != "" }
+	taken := map[string]bool{}
+	for i, c := range columns {
+		taken[c.field] = taken[c.field] || !isMoved(i)
+	}
+	taken["slug"] = taken["slug"] || taken["short_url"]
+	for i, c := range columns {
+		if isMoved(i) && taken[c.field] {
+			columns[i] = meaning{}
+		}
+	}
 }
 
 // isWord reports whether a value cannot be a destination.

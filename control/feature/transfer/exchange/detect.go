@@ -39,8 +39,10 @@ func detect(head []byte, name string) Format {
 // YOURLS' table ends in url, after a configurable prefix.
 var insertInto = regexp.MustCompile("(?i)\\binsert\\s+(?:ignore\\s+)?into\\s+(?:[`\"'\\[]?\\w+[`\"'\\]]?\\.)?[`\"'\\[]?\\w*url[`\"'\\]]?(?:\\s|\\(|$)")
 
-// apacheDirective matches a redirect directive of an Apache configuration.
-var apacheDirective = regexp.MustCompile(`(?im)^\s*(?:Rewrite(?:Engine|Rule|Cond|Base)|Redirect(?:Match|Permanent|Temp)?)\s+\S`)
+// apacheDirective matches a redirect directive of an Apache configuration, and not a column such as Redirect from.
+var apacheDirective = regexp.MustCompile(`(?im)^\s*(?:` +
+	`(?:Rewrite(?:Engine|Rule|Cond|Base)|Redirect(?:Match|Permanent|Temp))\s+\S|` +
+	`Redirect[ \t]+(?:["'/\d]|https?:|(?:permanent|temp|seeother|gone)[ \t]))`)
 
 // detectJSON recognises a JSON format by the field names of the first link.
 func detectJSON(head []byte) Format {

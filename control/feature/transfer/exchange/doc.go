@@ -8,6 +8,7 @@
 // with that row; only errors that make the rest of the file unreadable end it.
 //
 // Only a server's redirects are read ahead, to be sorted into links and a rule set for each domain: see sorter.go.
+// What the old server left alone stays so: see exception.go.
 //
 // # Native NDJSON
 //

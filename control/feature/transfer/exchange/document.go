@@ -89,6 +89,7 @@ func readFirebase(text []byte) (records []Record, err error) {
 type netlifyRedirect struct {
 	From, To   string
 	Status     int
+	Force      bool
 	Query      map[string]string
 	Conditions map[string]any
 }
@@ -118,17 +119,21 @@ func readNetlifyTOML(text []byte) (records []Record, err error) {
 }
 
 func (n netlifyRedirect) record(line uint64) Record {
-	switch {
-	case n.From == "" || n.To == "":
+	if n.From == "" || n.To == "" {
 		return Record{Number: line, err: errNoRule}
-	case len(n.Conditions) > 0:
-		return Record{Number: line, err: errConditional}
 	}
 	words := []string{n.From}
 	for _, name := range slices.Sorted(maps.Keys(n.Query)) {
 		words = append(words, name+"="+n.Query[name])
 	}
-	words = append(words, n.To, fmt.Sprint(cmp.Or(n.Status, http.StatusMovedPermanently)))
+	status := fmt.Sprint(cmp.Or(n.Status, http.StatusMovedPermanently))
+	if n.Force {
+		status += "!"
+	}
+	words = append(words, n.To, status)
+	for _, name := range slices.Sorted(maps.Keys(n.Conditions)) {
+		words = append(words, fmt.Sprint(name, "=", n.Conditions[name]))
+	}
 	for i, word := range words {
 		words[i] = strings.Join(strings.Fields(word), "%20")
 	}

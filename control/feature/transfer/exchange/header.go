@@ -98,6 +98,9 @@ func (r *Reader) fieldOf(name string) (field string, known, told bool) {
 		}
 	}
 	field, known = aliases[normal]
+	if !known && r.format != NDJSON && !r.format.isJSON() {
+		field, known = movedNames[normal]
+	}
 	return field, known || r.format.knowsColumn(normal), false
 }
 

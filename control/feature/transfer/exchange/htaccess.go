@@ -172,6 +172,15 @@ var silent = []string{
 	"requestheader",
 }
 
+// refusesAll matches the directives that keep everybody out who is not let in by another.
+var refusesAll = regexp.MustCompile(`(?i)^(?:Require\s+all\s+denied|Deny\s+from\s+all)$`)
+
+// noteRefusal makes a row one that only says that its directive refuses visitors.
+func (r *Row) noteRefusal(directive string) {
+	r.IsRule = true
+	r.lose(directive, "refuses visitors, which is not carried over; make sure that the origin does")
+}
+
 // parseDirective parses a directive after the lines that restrict it.
 func parseDirective(row *Row, text string) (ok bool, err error) {
 	lines := strings.Split(text, "\n")
@@ -191,6 +200,10 @@ func parseDirective(row *Row, text string) (ok bool, err error) {
 		return true, parseRedirectMatch(row, arguments)
 	case "rewriterule":
 		return true, parseRewrite(row, limits, arguments)
+	}
+	if refusesAll.MatchString(lines[len(lines)-1]) {
+		row.noteRefusal(words[0])
+		return true, nil
 	}
 	for _, begin := range silent {
 		if strings.HasPrefix(name, begin) {

@@ -13,8 +13,9 @@ import (
 	"suodi/control/protocol/link"
 )
 
-// nginxBlocks is a source of the redirects of an nginx configuration: the directives return and rewrite, and the
-// entries of maps. A record has the words of a directive on a line each, after those of each block around it, with an
+// nginxBlocks is a source of the redirects of an nginx configuration: the directives return, rewrite, break and
+// deny, and the entries of maps.
+// A record has the words of a directive on a line each, after those of each block around it, with an
 // empty line between them.
 type nginxBlocks struct {
 	from    *framer
@@ -24,6 +25,55 @@ type nginxBlocks struct {
 	nesting nesting
 	host    string   // the server's name
 	others  []string // its further names
+	// locations has the innermost location or server for the file itself, and then for each open block.
+	locations     []*patterns.Location
+	locationBytes int
+	hasDenied     bool
+}
+
+// locationSize is about what a location takes besides its words, in bytes.
+const locationSize = 128
+
+var errLocations = errors.New("the file has more locations than one import can hold; split it by servers")
+
+// enter notes that a block begins. An error ends the file.
+func (s *nginxBlocks) enter(words []string, size int) error {
+	within := s.locations[len(s.locations)-1]
+	switch {
+	case len(words) == 0:
+	case words[0] == "server":
+		s.host, s.others, within = "", nil, patterns.NewServer()
+	case words[0] == "map":
+		within = patterns.NewServer()
+	case words[0] == "location" && len(words) > 1:
+		within = within.Enter(s.line, words)
+		s.locationBytes += size + locationSize*len(s.locations)/2
+	}
+	if s.locationBytes > 2*maxSortedBytes {
+		return errLocations
+	}
+	s.blocks, s.locations = append(s.blocks, words), append(s.locations, within)
+	return s.nesting.enter(size)
+}
+
+// leave notes that the innermost block ends, if there is one.
+func (s *nginxBlocks) leave() {
+	s.nesting.leave()
+	s.blocks = s.blocks[:max(0, len(s.blocks)-1)]
+	s.locations = s.locations[:len(s.blocks)+1]
+	if len(s.blocks) == 0 {
+		s.host, s.others = "", nil
+	}
+}
+
+// isOfInterest reports whether a directive outside of a map redirects, or says who is not redirected.
+func (s *nginxBlocks) isOfInterest(words []string) bool {
+	if words[0] != "deny" {
+		return words[0] == "return" || words[0] == "rewrite" || words[0] == "break"
+	}
+	isFirst := !s.hasDenied // Lists of addresses are long.
+	s.hasDenied = true
+	return isFirst || words[len(words)-1] == "all"
 }
 
 // nginxDirective matches a redirect in an nginx configuration.
@@ -51,19 +101,13 @@ func (s *nginxBlocks) next() (Record, error) {
 		}
 		switch s.rest[0] {
 		case '{':
-			if len(words) > 0 && words[0] == "server" {
-				s.host, s.others = "", nil
-			}
-			if err := s.nesting.enter(size); err != nil {
+			if err := s.enter(words, size); err != nil {
 				return Record{}, err
 			}
-			s.rest, s.blocks, words, size = s.rest[1:], append(s.blocks, words), nil, 0
+			s.rest, words, size = s.rest[1:], nil, 0
 		case '}':
-			s.nesting.leave()
-			s.rest, s.blocks, words, size = s.rest[1:], s.blocks[:max(0, len(s.blocks)-1)], nil, 0
-			if len(s.blocks) == 0 {
-				s.host, s.others = "", nil
-			}
+			s.leave()
+			s.rest, words, size = s.rest[1:], nil, 0
 		case ';':
 			s.rest = s.rest[1:]
 			record, ok := s.record(words)
@@ -106,7 +150,9 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 	if words[0] == "server_name" && len(words) > 1 {
 		s.host, s.others = siteOf(words[1]), words[2:]
 	}
-	if !inMap && words[0] != "return" && words[0] != "rewrite" {
+	within := s.locations[len(s.locations)-1]
+	within.Note(words, len(s.locations) > 1 && within != s.locations[len(s.locations)-2])
+	if !inMap && !s.isOfInterest(words) {
 		return Record{}, false
 	}
 	parts := []string{strings.Join(append([]string{s.host}, s.others...), " ")}
@@ -116,7 +162,7 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 		}
 	}
 	parts = append(parts, strings.Join(words, "\n"))
-	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n"))}, true
+	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n")), location: within}, true
 }
 
 // parseNginxBlock parses a record of nginxBlocks.
@@ -131,7 +177,12 @@ func parseNginxBlock(row *Row, text string) (ok bool, err error) {
 	switch {
 	case within[0] == "map":
 		return parseMapEntry(row, words[0], strings.Join(words[1:], " "))
-	case len(blocks) > 1 || within[0] != "location" || len(within) < 2:
+	case words[0] == "break":
+		return false, nil
+	case words[0] == "deny":
+		row.noteRefusal("deny")
+		return true, nil
+	case len(blocks) > 1 || within[0] != "location" || len(within) < 2 || strings.HasPrefix(within[1], "@"):
 		return true, fmt.Errorf("is inside %.60s, so it may not apply to all visitors; move it outside if it does, or create the link by hand",
 			strings.ReplaceAll(blocks[len(blocks)-1], "\n", " "))
 	case words[0] == "rewrite":

@@ -113,6 +113,8 @@ type Record struct {
 	cut     bool     // it is the file's last, without a line end
 	slashed uint64   // the row for the same path with or without what is below it; 0: none
 	sorted  *sorting // nil: it is what its line alone makes
+	// location is the one of nginx that it is in, or its server; nil in other formats.
+	location *patterns.Location
 	// columns override those of the reader, unless nil.
 	columns []column
 	header  int // bytes that its columns take, if it is the first record that has them
@@ -172,11 +174,12 @@ func NewReader(from io.Reader, options Options) (*Reader, error) {
 // open detects the format if it is unknown, and sets the source of records.
 func (r *Reader) open(file *text) error {
 	if r.format == "" || r.format.isTable() {
-		if err := r.openTable(file); err != nil || r.source != nil {
+		if err := r.openTable(file); err != nil {
 			return err
 		}
 	}
 	switch {
+	case r.source != nil: // It is a table.
 	case r.format == "" && commentedJSON.Match(file.head):
 		return errComment
 	case r.format == "":
@@ -196,19 +199,14 @@ func (r *Reader) open(file *text) error {
 	case r.format == Htaccess:
 		r.source = &directives{from: newFramer(file, 0)}
 	case r.format == NginxConf:
-		r.source = &nginxBlocks{from: newFramer(file, 0)}
+		r.source = &nginxBlocks{from: newFramer(file, 0), locations: []*patterns.Location{patterns.NewServer()}}
 	case r.format == Caddyfile:
 		r.source = &sites{from: newFramer(file, 0)}
 	default:
 		r.source = &lines{framer: newFramer(file, 0)}
 	}
 	if r.format.hasPatterns() {
-		r.sorter = &sorter{
-			source: r.source,
-			reader: r,
-			sets:   map[link.Domain]*patterns.Set{},
-			byRow:  map[uint64]*sorting{},
-		}
+		r.sorter = newSorter(r.source, r)
 		r.source = r.sorter
 	}
 	if r.format.firstWins() {

@@ -1,9 +1,13 @@
 package exchange
 
 import (
+	"cmp"
 	"errors"
+	"net/http"
+	"strconv"
 	"strings"
 
+	"suodi/control/feature/transfer/patterns"
 	"suodi/control/protocol/link"
 )
 
@@ -33,4 +37,30 @@ func checkRedirection(columns []column, values []string) error {
 		}
 	}
 	return nil
+}
+
+// readRedirection returns a row of Redirection that is in use, and what kind of action it has.
+func (r *Reader) readRedirection(text string) (row patterns.Redirection, action string, isUsed bool) {
+	values := appendFields(nil, text, r.options.Delimiter)
+	cells := map[string]string{}
+	for i, c := range r.columns[:min(len(r.columns), len(values))] {
+		cells[normalName(c.name)] = strings.TrimSpace(values[i])
+	}
+	row = patterns.Redirection{Source: cells["source"], Target: cells["target"]}
+	row.IsRegex, _ = truth(strings.ToLower(cells["regex"]))
+	row.Status, _ = strconv.Atoi(cmp.Or(cells["code"], "301")) // What is not a number is not a status either.
+	state, isKnown := stateOf(cells["status"])
+	isActive := cells["status"] == "" || isKnown && state == link.StateActive
+	return row, strings.ToLower(cells["type"]), isActive && (row.IsRegex || isPath(row.Source))
+}
+
+// translateRedirection translates the rows that are no links: patterns, and errors such as 410.
+func (r *Reader) translateRedirection(text string) (patterns.Rule, error) {
+	row, action, isUsed := r.readRedirection(text)
+	isError := row.Status >= http.StatusBadRequest && (action == "error" || action == "url" || action == "")
+	isPattern := row.IsRegex && (action == "url" || action == "") && row.Target != "/unknown"
+	if !isUsed || !isError && !isPattern {
+		return patterns.Rule{}, patterns.ErrNotRedirect
+	}
+	return row.Rule()
 }

@@ -234,7 +234,7 @@ func parseNetlify(row *Row, text string) error {
 		case strings.Contains(word, "="):
 			return errConditional
 		}
-		text := strings.TrimSuffix(word, "!") // forces the redirect, which links always do
+		text := strings.TrimSuffix(word, "!") // The sorter makes the others apply only where a page is missing.
 		if err := setStatus(row, "status", text); err != nil {
 			return err
 		}

@@ -29,6 +29,11 @@ type Mistake struct {
 	Text string
 }
 
+// TooNewError refuses a rule set that some nodes or edges are too old for.
+type TooNewError struct{ Reason error }
+
+func (e TooNewError) Error() string { return e.Reason.Error() }
+
 // Filters is the cluster as far as rule sets are concerned.
 type Filters interface {
 	// CheckSite returns why rules cannot lead to a scheme and a host, or nil.
@@ -43,6 +48,24 @@ func (r *Reader) RuleSets() []RuleSet {
 		return nil
 	}
 	return r.sorter.admitted
+}
+
+// Withdraw takes the rules out of the rule sets that belong to links of rows which have failed.
+func (r *Reader) Withdraw(failed map[uint64]bool) {
+	if r.sorter == nil {
+		return
+	}
+	s := r.sorter
+	var left []RuleSet
+	for _, made := range s.admitted {
+		set := s.sets[made.Domain]
+		set.Remove(func(row uint64) bool { return failed[row] && s.besideLinks[row] })
+		if set.Len() > 0 {
+			made, _ = s.write(made.Domain, made.Name)
+			left = append(left, made)
+		}
+	}
+	s.admitted = left
 }
 
 // gentleRounds is how often only the rules with mistakes are taken out of a set. One that is too large or too slow is
@@ -61,13 +84,23 @@ func (s *sorter) admitAll() {
 	}
 }
 
+// write returns a domain's set as it is now.
+func (s *sorter) write(domain link.Domain, name string) (RuleSet, *patterns.Source) {
+	set := s.sets[domain]
+	source := set.Source(name, string(domain))
+	return RuleSet{Domain: domain, Name: name, Source: source.Text, Rows: len(slices.Compact(set.Rows()))}, source
+}
+
 // admit has a set admitted, or takes rules out of it.
 func (s *sorter) admit(domain link.Domain, name string, dropsRest bool) (isAdmitted bool) {
 	set := s.sets[domain]
-	source := set.Source(name, string(domain))
+	made, source := s.write(domain, name)
 	rows := slices.Compact(set.Rows())
-	made := RuleSet{Domain: domain, Name: name, Source: source.Text, Rows: len(rows)}
 	mistakes, err := s.reader.options.Filters.Admit(made)
+	if errors.As(err, new(TooNewError)) && set.MergesSlashes {
+		set.MergesSlashes, s.found.keepsSlashes = false, true
+		return false
+	}
 	if len(mistakes) == 0 && err == nil {
 		s.admitted = append(s.admitted, made)
 		return true
@@ -92,7 +125,8 @@ func reasonsByRow(source *patterns.Source, rows []uint64, mistakes []Mistake, wh
 	reasons := map[uint64]error{}
 	for _, mistake := range mistakes {
 		if row := source.RowAt(mistake.Line); row != 0 {
-			reasons[row] = fmt.Errorf("cannot become a rule: %s", mistake.Text)
+			text, _, _ := strings.Cut(mistake.Text, ", or for many names") // That advice is for other facts than paths.
+			reasons[row] = fmt.Errorf("cannot become a rule: %s", text)
 		} else {
 			whole = errors.New(mistake.Text)
 		}

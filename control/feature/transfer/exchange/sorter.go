@@ -3,7 +3,6 @@ package exchange
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
@@ -23,17 +22,23 @@ type sorter struct {
 	sets     map[link.Domain]*patterns.Set
 	budget   patterns.Budget
 	admitted []RuleSet
-	byRow    map[uint64]*sorting // of the rows that have rules in a set
+	byRow    map[uint64][]*sorting // of what has rules in a set; a line may have several directives
 	found    findings
+
+	exceptions  map[scope][]*patterns.Exception // of the rows so far
+	sparing     map[link.Domain][]*sparingRow
+	besideLinks map[uint64]bool     // the rows that have rules and a link
+	linked      map[link.Key]bool   // the paths that links are for alone
+	above       map[link.Key]uint64 // the rows of a site's links for all paths below one, by that path
 }
 
-// findings are what the reader of a file should be told once.
-type findings struct {
-	patterns          int // rows that would be rules, if the importer could push them
-	hasBareDot        bool
-	hasQueries        bool
-	hasSlashOutOfSite bool // a slash at the end of a path may matter, on a domain without an origin
-	hasPrefixOnSite   bool
+func newSorter(from source, reader *Reader) *sorter {
+	return &sorter{
+		source: from, reader: reader,
+		sets: map[link.Domain]*patterns.Set{}, byRow: map[uint64][]*sorting{}, linked: map[link.Key]bool{},
+		exceptions: map[scope][]*patterns.Exception{}, sparing: map[link.Domain][]*sparingRow{},
+		besideLinks: map[uint64]bool{}, above: map[link.Key]uint64{},
+	}
 }
 
 // sorting says what a record is besides, or instead of, the link that its line alone makes.
@@ -41,6 +46,8 @@ type sorting struct {
 	isLink bool // its line alone makes a link
 	// isRule says that it makes no link: it is in a rule set, or needs nothing.
 	isRule bool
+	// ifMissing says that its link applies only where the origin has no page.
+	ifMissing bool
 	// err replaces why it is not a link.
 	err error
 	// address replaces the link's slug, and redirect all else.
@@ -49,7 +56,11 @@ type sorting struct {
 	lost     []Loss
 }
 
-func (s *sorting) lose(text string) { s.lost = append(s.lost, Loss{"pattern", text}) }
+func (s *sorting) lose(text string) {
+	if loss := (Loss{"pattern", text}); !slices.Contains(s.lost, loss) {
+		s.lost = append(s.lost, loss)
+	}
+}
 
 // How many redirects are read ahead, and how many bytes. Later ones can only be links.
 const (
@@ -62,12 +73,24 @@ func (s *sorter) next() (Record, error) {
 		s.lookAhead()
 	}
 	if len(s.ahead) == 0 {
-		return s.source.next()
+		return s.nextUnsorted()
 	}
 	first := s.ahead[0]
 	s.ahead[0] = read{}
 	s.ahead = s.ahead[1:]
 	return first.record, first.end
+}
+
+var errUnsorted = errors.New("comes after more redirects than can be compared with the file's exceptions; " +
+	"import it in a file of its own, with these")
+
+// nextUnsorted returns a record after those that were read ahead.
+func (s *sorter) nextUnsorted() (Record, error) {
+	record, end := s.source.next()
+	if _, isRule := textOf(record); isRule && len(s.exceptions) > 0 {
+		record.err = errUnsorted
+	}
+	return record, end
 }
 
 // lookAhead reads the file and sorts its redirects.
@@ -84,13 +107,19 @@ func (s *sorter) lookAhead() {
 		record, end = s.source.next()
 		size += record.Size()
 		s.ahead = append(s.ahead, read{record, end})
+	}
+	for at := range s.ahead { // Only now are all locations known.
+		record := s.ahead[at].record
 		rules, err := s.reader.translate(record)
+		exceptions := s.reader.exceptionsOf(record)
 		switch {
+		case len(exceptions) > 0:
+			order = append(order, placed{at, exceptions[0].Rank})
 		case err == nil:
-			order = append(order, placed{len(s.ahead) - 1, rules[0].Rank})
+			order = append(order, placed{at, rules[0].Rank})
 			hosts[canonical(hostOf(&rules[0]))] = true
 		case !errors.Is(err, patterns.ErrNotRedirect): // Sorting it finds the error again.
-			order = append(order, placed{at: len(s.ahead) - 1})
+			order = append(order, placed{at: at})
 		}
 	}
 	// A file that is for several hosts does not move to one domain as a whole, if it has rules for that one.
@@ -100,7 +129,7 @@ func (s *sorter) lookAhead() {
 		s.sort(&s.ahead[next.at].record)
 	}
 	s.admitAll()
-	s.sets, s.byRow = nil, nil
+	s.byRow, s.sparing, s.linked, s.above = nil, nil, nil, nil
 }
 
 func hostOf(rule *patterns.Rule) link.Domain {
@@ -116,14 +145,28 @@ type candidate struct {
 	row    Row // as its line alone makes it
 	domain link.Domain
 	rules  []patterns.Rule
+	// isNarrowed says that exceptions have changed its rules, so that its line alone would take too much.
+	isNarrowed bool
 }
 
 // sort decides what a record is.
 func (s *sorter) sort(record *Record) {
 	c := candidate{sorting: &sorting{}, row: Row{Number: record.Number}}
 	_, err := s.reader.parse(&c.row, *record)
-	c.isLink = err == nil
-	err = s.place(&c, *record)
+	c.isLink = err == nil && !c.row.IsRule
+	if exceptions := s.reader.exceptionsOf(*record); len(exceptions) > 0 {
+		s.sortExceptions(&c, record.location, exceptions)
+	} else {
+		s.sortRedirect(&c, *record)
+	}
+	isChanged := c.isRule || c.ifMissing || c.err != nil || c.address != nil || c.lost != nil
+	if isChanged || s.byRow[record.Number] != nil {
+		record.sorted = c.sorting
+	}
+}
+
+func (s *sorter) sortRedirect(c *candidate, record Record) {
+	err := s.place(c, record)
 	hasFilters := s.reader.options.Filters != nil
 	switch {
 	case errors.Is(err, patterns.ErrOnlyHTTP) && hasFilters:
@@ -131,15 +174,40 @@ func (s *sorter) sort(record *Record) {
 		c.lose(err.Error())
 	case errors.As(err, new(otherHostError)):
 		c.err = err
-	case c.isLink && err == nil:
-		s.sortLink(&c)
 	case err == nil:
-		s.sortPattern(&c)
+		s.sortPlaced(c, record.location)
 	case !c.isLink && hasFilters && !errors.Is(err, patterns.ErrNotRedirect):
 		c.err = err
 	}
-	if c.isRule || c.err != nil || c.address != nil || c.lost != nil || s.byRow[record.Number] != nil {
-		record.sorted = c.sorting
+}
+
+// sortPlaced decides about a candidate whose rules are known.
+func (s *sorter) sortPlaced(c *candidate, within *patterns.Location) {
+	if c.err = s.applyExceptions(c, within); c.err != nil {
+		return
+	}
+	isSite := s.reader.isSite(c.domain)
+	s.found.mergesSlashes = s.found.mergesSlashes || isSite && s.reader.format.mergesSlashes()
+	if !isSite {
+		for i := range c.rules {
+			c.rules[i].IgnoreFiles()
+		}
+	}
+	c.ifMissing = c.rules[0].IfMissing()
+	switch {
+	case c.isLink && c.isNarrowed:
+		c.isLink, c.err = false, errExcepted
+		s.sortPattern(c)
+	case c.isLink && isNeverLink(string(c.row.Link.Slug)) && s.reader.options.Filters != nil:
+		c.isLink = false
+		s.sortPattern(c)
+	case c.isLink:
+		s.sortLink(c)
+	default:
+		s.sortPattern(c)
+	}
+	if c.err == nil && c.ifMissing {
+		s.noteSparing(c)
 	}
 }
 
@@ -150,9 +218,8 @@ func (s *sorter) place(c *candidate, record Record) error {
 		return err
 	}
 	c.domain = s.reader.domainOf(hostOf(&rules[0]))
-	place := patterns.Place{Domain: string(c.domain), Site: s.reader.siteFor(c.domain)}
 	for _, rule := range rules {
-		placed, wrong := rule.On(place)
+		placed, wrong := rule.On(s.placeOf(c.domain))
 		if wrong == nil {
 			c.rules = append(c.rules, placed)
 		}
@@ -164,46 +231,13 @@ func (s *sorter) place(c *candidate, record Record) error {
 	return err
 }
 
-// sortLink keeps a link what it is, unless it would take paths from a rule that came first.
-func (s *sorter) sortLink(c *candidate) {
-	rule := &c.rules[0]
-	if exact, isExact := rule.Exact(); isExact && !c.row.Link.Slug.IsPrefix() && !c.row.Link.Forward.Path {
-		s.noteAddress(c, exact)
-		if s.reader.isSite(c.domain) && (exact.AnySlash || strings.HasSuffix(exact.Path, "/")) {
-			c.address = &exact
-		}
-		return
-	}
-	if earlier := s.setOf(c.domain).Overlapping(rule); earlier != 0 {
-		c.isRule = s.add(c, c.rules) == nil
-		if !c.isRule {
-			c.lose(overtakes(earlier))
-		}
-		return
-	}
-	s.found.hasPrefixOnSite = s.found.hasPrefixOnSite || c.row.Link.Slug.IsPrefix() && s.reader.isSite(c.domain)
-	root, isForRoot := rule.OnlyRoot()
-	if isForRoot && s.add(c, []patterns.Rule{root}) != nil {
-		c.lose(notForRoot)
-	}
+func (s *sorter) placeOf(domain link.Domain) patterns.Place {
+	return patterns.Place{Domain: string(domain), Site: s.reader.siteFor(domain)}
 }
 
-const notForRoot = "also matches the bare domain, which cannot be a link; make it the domain's root URL"
-
-func overtakes(row uint64) string {
-	return fmt.Sprintf("matches what row %d does, which the old server tried first; here links come before patterns, so delete this link if that row should apply", row)
-}
-
-// noteAddress notes how the link for one address differs from its redirect.
-func (s *sorter) noteAddress(c *candidate, exact patterns.Exact) {
-	if earlier := s.setOf(c.domain).Answering(exact); earlier != 0 {
-		c.lose(overtakes(earlier))
-	}
-	s.found.hasBareDot = s.found.hasBareDot || exact.HasBareDot
-	s.found.hasQueries = s.found.hasQueries || exact.Query != ""
-	if strings.HasSuffix(exact.Path, "/") && !s.reader.isSite(c.domain) {
-		s.found.hasSlashOutOfSite = true
-	}
+// isNeverLink reports whether edges look for no link at a path, given without its first slash.
+func isNeverLink(path string) bool {
+	return strings.HasPrefix(path, ".") || path == "favicon.ico" || path == "robots.txt"
 }
 
 // sortPattern makes a link of what is for one address, however it is written, and else a rule.
@@ -211,8 +245,8 @@ func (s *sorter) sortPattern(c *candidate) {
 	exact, isExact := c.rules[0].Exact()
 	isRoot := exact.Path == "/" && exact.Query == ""
 	passesOwnQuery := exact.Query != "" && exact.KeepsQuery // A link leaves out the parameters that it is found by.
-	if isExact && len(c.rules) == 1 && !isRoot && !passesOwnQuery {
-		c.address, c.redirect = &exact, &c.rules[0]
+	if isExact && len(c.rules) == 1 && !isRoot && !passesOwnQuery && !isNeverLink(exact.Path[1:]) {
+		c.address, c.redirect, c.err = &exact, &c.rules[0], nil
 		s.noteAddress(c, exact)
 		if exact.IgnoresCase {
 			c.lose(ignoresCase)
@@ -238,41 +272,56 @@ func (s *sorter) add(c *candidate, rules []patterns.Rule) error {
 		if rule.LeadsToPath() && !s.reader.takesPaths(c.domain) {
 			return refuseRelative("url", "")
 		}
+		if s.loops(c.domain, &rule) {
+			return patterns.ErrLoop
+		}
 		if site := rule.Site(); site != "" {
 			if err := filters.CheckSite(site); err != nil {
 				return err
 			}
 		}
 	}
+	s.meetSparing(c, true)
 	if err := s.setOf(c.domain).Add(c.row.Number, rules, &s.budget); err != nil {
 		return err
 	}
-	s.byRow[c.row.Number] = c.sorting
+	s.byRow[c.row.Number] = append(s.byRow[c.row.Number], c.sorting)
 	for _, remark := range rules[0].Remarks {
 		c.lose(remark)
 	}
 	return nil
 }
 
+// loops reports whether a rule would answer its own destination.
+func (s *sorter) loops(domain link.Domain, rule *patterns.Rule) bool {
+	to, does := rule.LeadsToItself()
+	return does && !s.linked[link.Key{Domain: domain, Slug: link.Slug(to.Path)}] && s.setOf(domain).Answering(to) == 0
+}
+
 func (s *sorter) setOf(domain link.Domain) *patterns.Set {
 	if s.sets[domain] == nil {
-		s.sets[domain] = &patterns.Set{}
+		s.sets[domain] = &patterns.Set{MergesSlashes: s.reader.format.mergesSlashes() && s.reader.isSite(domain)}
 	}
 	return s.sets[domain]
 }
 
 // refuse notes that the rules of a row have been taken out of their set. What can be a link is one then.
 func (s *sorter) refuse(row uint64, reason error) {
-	sorted := s.byRow[row]
-	switch {
-	case !sorted.isLink:
-		sorted.err, sorted.lost = reason, nil
-	case sorted.isRule:
-		sorted.lost = []Loss{{"pattern", "is a link, which comes before all patterns, because it " + reason.Error()}}
-	default:
-		sorted.lost = []Loss{{"pattern", notForRoot}}
+	for _, sorted := range s.byRow[row] {
+		sorted.refuse(reason)
 	}
-	sorted.isRule = false
+}
+
+func (s *sorting) refuse(reason error) {
+	switch {
+	case !s.isLink:
+		s.err, s.lost = reason, nil
+	case s.isRule:
+		s.lost = []Loss{{"pattern", isOnlyLink + reason.Error()}}
+	default:
+		s.lost = []Loss{{"pattern", notForRoot}}
+	}
+	s.isRule = false
 }
 
 // applySorting changes a row, which its line alone has made with some error, to what it has been sorted as.
@@ -296,6 +345,7 @@ func (r *Reader) applySorting(row *Row, sorted *sorting, err error) error {
 	if sorted.address != nil {
 		setExactSlug(&row.Link, sorted.address, r.isSite(r.domainOf(row.Link.Domain)))
 	}
+	row.Link.IfMissing = sorted.ifMissing && !sorted.isRule
 	row.Lost = append(row.Lost, sorted.lost...)
 	return err
 }
@@ -316,24 +366,4 @@ func setExactSlug(l *link.Link, address *patterns.Exact, isSite bool) {
 	if address.AnySlash && (isSite || query != "") {
 		l.Aliases = []string{path + "/" + query}
 	}
-}
-
-// notes returns what holds for many rows.
-func (f findings) notes() (notes []string) {
-	if f.patterns > 0 {
-		notes = append(notes, fmt.Sprintf("patterns that a token which may push filters would import as a rule set: %d", f.patterns))
-	}
-	if f.hasBareDot {
-		notes = append(notes, "a dot without a backslash before the extension of a file is taken for a dot, not for any character")
-	}
-	if f.hasQueries {
-		notes = append(notes, "links with a query also match with more parameters, and in any order")
-	}
-	if f.hasPrefixOnSite {
-		notes = append(notes, "a link for all paths below one, such as /blog/*, also answers that path itself")
-	}
-	if f.hasSlashOutOfSite {
-		notes = append(notes, "on a domain without an origin, links ignore a slash at the end of a path; if the domain is to get an origin, set that first")
-	}
-	return notes
 }

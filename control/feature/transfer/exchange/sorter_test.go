@@ -97,6 +97,9 @@ func (m movedFile) answers(addresses []string) (answers []string) {
 		answer := ""
 		if outcome := slot.Call(slot.Chain(), 0, nil); outcome.Answer != nil {
 			answer = strings.TrimSpace(fmt.Sprintf("%d %s", outcome.Answer.Status, outcome.URL))
+			if outcome.Answer.IfMissing {
+				answer += " if missing"
+			}
 		}
 		answers = append(answers, answer)
 	}
@@ -158,16 +161,17 @@ RedirectMatch 301 "^/two words/(\d+)" /n/$1`, `
 /news/:year/:title /blog/:title/:year 302
 /store id=:id /item/:id
 /news/* /blog/:splat`, `
-/news/2024/tea/?a=1 302 /blog/tea/2024?a=1
-/store?id=5 301 /item/5
-/news/a/b/c 301 /blog/a/b/c`},
+/news/2024/tea/?a=1 302 /blog/tea/2024?a=1 if missing
+/store?id=5 301 /item/5 if missing
+/news/a/b/c 301 /blog/a/b/c if missing`},
 	{"netlify.toml", `[build]
 publish = "public"
 [[redirects]]
 from = "/a/:name"
 to = "https://example.org:8443/b/:name"
 query = {v = "1"}
-status = 302`, `
+status = 302
+force = true`, `
 /a/tea?v=1 302 https://example.org:8443/b/tea
 /a/tea`},
 	{"vercel.json", `{"redirects": [
@@ -190,6 +194,51 @@ status = 302`, `
 /a/b.asp 301 /
 /u/7 301 /users/7
 /u/7/x`},
+	{"exceptions.htaccess", `
+RewriteCond %{REQUEST_FILENAME} -f
+RewriteRule ^img/ - [L]
+RewriteCond %{QUERY_STRING} keep
+RewriteRule ^shop/cart - [L]
+RewriteRule \.png$ /gallery [R=301,L]
+RewriteRule ^shop/(.*)$ /store/$1 [R=301,L]
+RewriteRule sale /offers [R=301,L]
+Redirect 301 /events/ /dates/
+RedirectMatch 301 ^/shop/cart/(\d)$ /cart/$1
+Redirect 301 /.well-known/old /new`, `
+/img/a.png 301 /gallery if missing
+/a.png 301 /gallery
+/shop/cart/a?keep
+/shop//cart/a?keep
+/shop/cart/1?keep 301 /cart/1?keep
+//shop//cart/a 301 /store/cart/a
+/de/sale 301 /offers
+/events
+/events/a 301 /dates/a
+/.well-known/old 301 /new`},
+	{"exceptions.conf", `server {
+  location ^~ /shop/ { return 301 /store/; }
+  location /shop/cart/ { proxy_pass http://carts; }
+  location ~ \.php$ { return 301 /php; }
+  location ^~ /app/ { try_files $uri @moved; }
+  location @moved { rewrite ^/app/(.*) /apps/$1 permanent; }
+  location /private/ { deny all; }
+  location /docs/ { if (!-e $request_filename) { return 301 /manual/; } }
+}`, `
+/shop/tea 301 /store/
+/shop/a.php 301 /store/
+/shop/cart/pay
+/shop/cart/a.php 301 /php
+/app/a.php 301 /apps/a.php if missing
+/private/a 403
+/docs/a 301 /manual/ if missing`},
+	{"redirection.csv", `source,target,regex,code,type,hits,title,status
+^/old/(.*),/new/$1,1,301,url,0,,active
+/gone,/unknown,0,410,error,0,,active
+^/tmp/,,1,410,error,0,,active`, `
+/old/a?b=1 301 /new/a?b=1
+/gone 410
+/gone/not
+/tmp/a 410`},
 }
 
 func TestPatternsBecomeRules(t *testing.T) {
@@ -237,7 +286,7 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 		{".htaccess", `RewriteRule ^about/?$ https://shop.example/team [R=301,L]`, "shop.example/about[about/] /team"},
 		{".htaccess", `RewriteRule ^about.html$ /team [R=301,L]`, "shop.example/about.html[] /team"},
 		{".htaccess", "RewriteCond %{QUERY_STRING} ^id=5$\nRewriteRule ^p\\.php$ /five? [R]", "shop.example/p.php?id=5[] /five"},
-		{".htaccess", `Redirect 301 /terms/ https://example.org/terms.html`, "shop.example/terms/*[] https://example.org/terms.html%s"},
+		{".htaccess", `Redirect 301 /terms/ https://example.org/terms.html`, "no link"},
 		{".htaccess", "RewriteRule ^a(\\d)$ /b [R]\nRewriteRule ^a1$ /c [R]", "matches what row 1 does"},
 		{".htaccess", "Redirect /a1 /c\nRewriteRule ^a(\\d)$ /b [R]\nRewriteRule ^z$ /c [R]", "shop.example/z[] /c"},
 		{".htaccess", `RewriteRule ^(?!admin)(.*)$ /b/$1 [R]`, "has (?! in its regular expression"},
@@ -247,6 +296,18 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 		{".htaccess", `RewriteRule ^to/(\w+)/(\d)$ https://$1.example.org/ [R]`, "into the host of its destination"},
 		{".htaccess", `RewriteRule ^(a\d)$ /$1 [R]`, "leads to the address that it is for"},
 		{".htaccess", `RewriteRule (a|b)*a(a|b){15}$ /b [R]`, "cannot become a rule: the pattern needs"},
+		{".htaccess", "RewriteCond %{REMOTE_ADDR} ^10\nRewriteRule ^a - [L]\nRewriteRule ^a/b$ /c [R]", "is held back: row 2"},
+		{".htaccess", "RewriteCond %{REMOTE_ADDR} ^10\nRewriteRule x$ - [L]\nRewriteRule ^a\\d+$ /c [R]", "no link"},
+		{".htaccess", "RewriteRule ^(?!a) - [L]\nRewriteRule ^b$ /c [R]", "is held back: row 1"},
+		{".htaccess", "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule . /i.php [L]\nRewriteRule ^b$ /c [R]", "held back"},
+		{".htaccess", "RewriteRule ^a/ /i.php [L]\nRewriteRule ^a/b$ /c [R]", "never applied: row 1"},
+		{".htaccess", "RewriteRule ^a/ /i.php [L]\nRedirect /a/b /c", "shop.example/a/b[] /c"},
+		{".htaccess", "RewriteEngine On\nRequire all denied", "no link; refuses visitors"},
+		{"nginx.conf", "location /a { allow 10.0.0.1; deny all; }", "no link; refuses visitors"},
+		{"_redirects", "/app/* /app/index.html 200\n/app/old /new", "never applied: row 1"},
+		{"nginx.conf", "rewrite ^/a(/.*)?$ /x permanent;\nlocation = /a/b { return 301 /y; }", "never applied: row 1"},
+		{"_redirects", "/* /lost 301!", "leads to the address that it is for"},
+		{"t.csv", "source,target,regex,code,type,hits,title,status\n^/a(.*),/b,1,301,url,0,,disabled", "is a regular expr"},
 		{"nginx.conf", "server { listen 80; return 301 https://$host$request_uri; }", "no link; is for visits without HTTPS"},
 		{"Caddyfile", `redir "/tea list.html" "/teas/"`, "shop.example/tea list.html[] /teas/"},
 		{"_redirects", "/menu /m\nhttps://former.example/* https://new.example/:splat", "is for the host former.example"},
@@ -266,15 +327,15 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 
 func TestCatchAllAlsoTakesTheBareDomain(t *testing.T) {
 	t.Parallel()
-	const file = "/* https://example.org/home\n"
+	const file = "/* https://example.org/home 301!\n"
 	moved, err := move(t, "_redirects", file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got := moved.answers(
-		[]string{"/", "/a"},
+		[]string{"/", "/.well-known/a"},
 	); moved.rows[0].Link.Slug != "*" || got[0] != "301 https://example.org/home" ||
-		got[1] != "" {
+		got[1] != got[0] {
 		t.Errorf("%s, and the rules answer %q", shown(moved.rows[0]), got)
 	}
 	rows, _ := read(t, strings.NewReader(file), exchange.Options{Name: "_redirects"})
@@ -325,6 +386,56 @@ func TestColumnsTheOtherWayRound(t *testing.T) {
 	} {
 		if got := readAll(t, text, exchange.Options{Default: "go.example.com"}); !slices.Equal(got, []string{want}) {
 			t.Errorf("%q: got %q; want %q", text, got, want)
+		}
+	}
+}
+
+func TestManyWordsInAPattern(t *testing.T) {
+	t.Parallel()
+	words := make([]string, 300)
+	for i := range words {
+		words[i] = fmt.Sprintf("%x", uint32(i+1)*2654435761)
+	}
+	list := strings.Join(words, "|")
+	moved, err := move(t, ".htaccess", "RewriteRule ^docs/([^/]+)/("+list+")\\.html$ /tea/$2/$1 [R=301,L]\n"+
+		"RewriteRule ^keep/("+list+")$ - [L]\nRewriteRule ^keep/ /lost [R=301,L]")
+	if err != nil || len(moved.sets) != 1 {
+		t.Fatalf("%v: %s", err, said(moved.rows[0]))
+	}
+	got := moved.answers([]string{"/docs/de/" + words[299] + ".html", "/keep/" + words[0], "/keep/" + words[299], "/keep/a"})
+	if want := []string{"301 /tea/" + words[299] + "/de", "", "", "301 /lost"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWithoutRulesALinkIsHeldBackWithItsException(t *testing.T) {
+	t.Parallel()
+	const file = "location /shop/ { return 301 https://example.org/; }\nlocation /shop/cart/ { proxy_pass http://a; }"
+	rows, _ := read(t, strings.NewReader(file), exchange.Options{Name: "nginx.conf"})
+	if len(rows) != 1 || !strings.Contains(said(rows[0]), "has exceptions") {
+		t.Errorf("rows %v", rows)
+	}
+}
+
+func TestLinkThatAsksTheOriginComesBeforeALaterRule(t *testing.T) {
+	t.Parallel()
+	moved, err := move(t, "_redirects", "/a/b /first\n/a/:name /second 301!")
+	if err != nil || !moved.rows[0].Link.IfMissing {
+		t.Fatalf("%v: %s", err, said(moved.rows[0]))
+	}
+	if got := moved.answers([]string{"/a/b", "/a/c"}); !slices.Equal(got, []string{"301 /first if missing", "301 /second"}) {
+		t.Errorf("the rules answer %q", got)
+	}
+}
+
+func TestHeadersOfMovedPages(t *testing.T) {
+	t.Parallel()
+	for _, header := range []string{
+		"Redirect from,Redirect to", "Old path,New path", "old_path,new_path", "旧地址,新地址", "from,to,Old link,New link",
+	} {
+		moved, err := move(t, "moved.csv", header+"\n/old,/new\n/older,/newer\n")
+		if err != nil || len(moved.rows) != 2 || said(moved.rows[0]) != "shop.example/old[] /new" {
+			t.Errorf("%s: %v, %v", header, moved.rows, err)
 		}
 	}
 }

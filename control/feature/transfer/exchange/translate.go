@@ -1,7 +1,7 @@
 package exchange
 
 import (
-	"cmp"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +12,51 @@ import (
 )
 
 // hasPatterns reports whether the format's redirects may be more than links can represent.
-func (f Format) hasPatterns() bool { return f.firstWins() || f == VercelJSON || f == FirebaseJSON }
+func (f Format) hasPatterns() bool {
+	return f.firstWins() || f == VercelJSON || f == FirebaseJSON || f == RedirectionCSV
+}
+
+// mergesSlashes reports whether the format's server reads several slashes in a row as one.
+func (f Format) mergesSlashes() bool { return f == Htaccess || f == NginxConf || f == NginxMap }
+
+// textOf returns the text of a record, unless it is a comment or cannot be read.
+func textOf(record Record) (text string, isRule bool) {
+	text = strings.TrimSpace(strings.TrimPrefix(string(record.data), "\ufeff"))
+	return text, record.err == nil && text != "" && text[0] != '#' && utf8.ValidString(text)
+}
+
+// exceptionsOf returns what a record keeps later redirects from, as alternatives; none if it is not of that kind.
+func (r *Reader) exceptionsOf(record Record) (exceptions []patterns.Exception) {
+	defer func() { // Files come from anywhere: none may end the process.
+		if recover() != nil {
+			exceptions = []patterns.Exception{{Doubt: errNoRule}}
+		}
+	}()
+	text, isRule := textOf(record)
+	var e patterns.Exception
+	var isException bool
+	switch {
+	case !isRule:
+	case r.format == Htaccess:
+		return readRewrite(strings.Split(text, "\n")).Exceptions()
+	case r.format == NginxConf:
+		hosts, blocks, words := readNginx(string(record.data))
+		e, isException = patterns.NginxException(blocks, words)
+		e.Hosts = hosts
+	case r.format == NginxMap:
+		e, isException = patterns.NginxEntryException(readMapEntry(text))
+	case r.format == NetlifyRules || r.format == NetlifyTOML:
+		rule, isConditional := readNetlify(text)
+		e, isException = rule.Exception(isConditional)
+	case r.format == RedirectionCSV:
+		row, action, isUsed := r.readRedirection(text)
+		e, isException = row.Exception(), isUsed && (action == "nothing" || action == "pass")
+	}
+	if !isException {
+		return nil
+	}
+	return []patterns.Exception{e}
+}
 
 // translate returns exactly what a record of such a format does, as one rule or as alternatives. With an error the
 // rules are incomplete.
@@ -22,8 +66,8 @@ func (r *Reader) translate(record Record) (rules []patterns.Rule, err error) {
 			rules, err = nil, patterns.ErrNotRedirect
 		}
 	}()
-	text := strings.TrimSpace(strings.TrimPrefix(string(record.data), "\ufeff"))
-	if record.err != nil || text == "" || text[0] == '#' || !utf8.ValidString(text) {
+	text, isRule := textOf(record)
+	if !isRule {
 		return nil, patterns.ErrNotRedirect
 	}
 	var rule patterns.Rule
@@ -31,9 +75,11 @@ func (r *Reader) translate(record Record) (rules []patterns.Rule, err error) {
 	case Htaccess:
 		return translateApache(text)
 	case NginxConf:
-		rule, err = translateNginx(string(record.data))
+		return translateNginx(record)
 	case NginxMap:
-		rule, err = translateMapEntry(text)
+		rule, err = patterns.NginxEntry(readMapEntry(text))
+	case RedirectionCSV:
+		rule, err = r.translateRedirection(text)
 	case Caddyfile:
 		rule, err = translateRedir(string(record.data))
 	case NetlifyRules, NetlifyTOML:
@@ -63,6 +109,15 @@ func translateApache(text string) ([]patterns.Rule, error) {
 		rule, err := patterns.ApacheRedirect(words)
 		return []patterns.Rule{rule}, err
 	}
+	return readRewrite(lines).Rules()
+}
+
+// readRewrite reads a RewriteRule after the lines that restrict it. It has no arguments for other directives.
+func readRewrite(lines []string) patterns.Rewrite {
+	words := apacheWords(lines[len(lines)-1])
+	if !strings.EqualFold(words[0], "RewriteRule") {
+		return patterns.Rewrite{}
+	}
 	rewrite := patterns.Rewrite{Base: "/", Arguments: words[1:]}
 	for _, line := range lines[:len(lines)-1] {
 		limit := apacheWords(line)
@@ -72,25 +127,28 @@ func translateApache(text string) ([]patterns.Rule, error) {
 		case strings.EqualFold(limit[0], "RewriteCond"):
 			rewrite.Conditions = append(rewrite.Conditions, limit[1:])
 		default:
-			return nil, patterns.ErrNotRedirect
+			rewrite.IsEnclosed = true
 		}
 	}
-	if name != "rewriterule" {
-		return nil, patterns.ErrNotRedirect
-	}
-	return rewrite.Rules()
+	return rewrite
 }
 
-// translateNginx translates a record of nginxBlocks.
-func translateNginx(text string) (patterns.Rule, error) {
+// readNginx reads a record of nginxBlocks.
+func readNginx(text string) (hosts []string, blocks [][]string, words []string) {
 	parts := strings.Split(text, "\n\n")
-	var blocks [][]string
 	for _, block := range parts[1 : len(parts)-1] {
 		blocks = append(blocks, strings.Split(block, "\n"))
 	}
-	rule, err := patterns.Nginx(blocks, strings.Split(parts[len(parts)-1], "\n"))
-	rule.Hosts = hostsOf(parts[0])
-	return rule, err
+	return hostsOf(parts[0]), blocks, strings.Split(parts[len(parts)-1], "\n")
+}
+
+func translateNginx(record Record) ([]patterns.Rule, error) {
+	hosts, blocks, words := readNginx(string(record.data))
+	rules, err := patterns.Nginx(record.location, blocks, words)
+	for i := range rules {
+		rules[i].Hosts = hosts
+	}
+	return rules, err
 }
 
 // hostsOf returns the hosts among the names of a site, none unless the first is one.
@@ -105,18 +163,18 @@ func hostsOf(names string) (hosts []string) {
 	return hosts
 }
 
-// translateMapEntry translates a line of a map, which does not say of which variable.
-func translateMapEntry(text string) (patterns.Rule, error) {
+// readMapEntry reads a line of a map, which does not say of which variable. It returns no words for other lines.
+func readMapEntry(text string) (variable string, words []string) {
 	key, value := nginxWord(text)
 	value, rest := nginxWord(value)
 	if next, isEnded := strings.CutPrefix(strings.TrimSpace(rest), ";"); !isEnded || !endsNginxLine(next) {
-		return patterns.Rule{}, patterns.ErrNotRedirect
+		return "", nil
 	}
-	variable := "$uri"
+	variable = "$uri"
 	if strings.Contains(key, `\?`) || !strings.HasPrefix(key, "~") && strings.Contains(key, "?") {
 		variable = "$request_uri"
 	}
-	return patterns.NginxEntry(variable, []string{key, value})
+	return variable, []string{key, value}
 }
 
 // translateRedir translates a record of sites.
@@ -130,18 +188,30 @@ func translateRedir(text string) (patterns.Rule, error) {
 	return rule, err
 }
 
-// translateNetlify translates a rule: from, query parameters, to, status, conditions.
 func translateNetlify(text string) (patterns.Rule, error) {
+	rule, isConditional := readNetlify(text)
+	if isConditional {
+		return patterns.Rule{}, patterns.ErrNotRedirect
+	}
+	return rule.Rule()
+}
+
+// readNetlify reads a rule: from, query parameters, to, status, conditions. It has no status if it cannot be read.
+func readNetlify(text string) (rule patterns.Netlify, isConditional bool) {
 	text, _, _ = strings.Cut(text, " #")
 	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool { return word == "->" || word == "=>" })
 	to := 1
 	for to < len(words) && strings.Contains(words[to], "=") && !isURL(words[to]) && !isPath(words[to]) {
 		to++
 	}
-	if to >= len(words) || len(words) > to+2 || checkWords(words[0], words[to]) != nil {
-		return patterns.Rule{}, patterns.ErrNotRedirect
+	if to >= len(words) || checkWords(words[0], words[to]) != nil {
+		return rule, false
 	}
-	// What is not a number is no status of a redirect.
-	status, _ := strconv.Atoi(cmp.Or(strings.TrimSuffix(strings.Join(words[to+1:], ""), "!"), "301"))
-	return patterns.Netlify{From: words[0], Query: words[1:to], To: words[to], Status: status}.Rule()
+	rule = patterns.Netlify{From: words[0], Query: words[1:to], To: words[to], Status: http.StatusMovedPermanently}
+	if to+1 < len(words) {
+		var status string
+		status, rule.IsForced = strings.CutSuffix(words[to+1], "!")
+		rule.Status, _ = strconv.Atoi(status) // What is not a number is not a status either.
+	}
+	return rule, len(words) > to+2
 }

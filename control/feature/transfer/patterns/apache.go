@@ -100,6 +100,8 @@ type Rewrite struct {
 	// Conditions are the arguments of each RewriteCond, and Arguments those of the rule.
 	Conditions [][]string
 	Arguments  []string
+	// IsEnclosed says that it also depends on a section around it, or on the rule before it.
+	IsEnclosed bool
 }
 
 // flags are those of a rule or a condition, by their short names in upper case.
@@ -141,7 +143,7 @@ const maxAlternatives = 16
 
 // Rules returns one rule for each way to meet the conditions.
 func (w Rewrite) Rules() (rules []Rule, err error) {
-	if len(w.Arguments) < 2 {
+	if len(w.Arguments) < 2 || w.IsEnclosed {
 		return nil, ErrNotRedirect
 	}
 	ways, err := w.ways()
@@ -188,11 +190,18 @@ func (w Rewrite) ways() ([][][]string, error) {
 // maxConditions is how many conditions a rule may have.
 const maxConditions = 64
 
-func (w Rewrite) rule(conditions [][]string) (Rule, error) {
+// pattern returns a rule with the test of the rewrite's own pattern.
+func (w Rewrite) pattern() Rule {
 	rule := Rule{Rank: rewriteRank}
-	f := flagsOf(w.Arguments[2:])
 	pattern, isNegated := strings.CutPrefix(w.Arguments[0], "!")
-	rule.require(test{subject: path, expression: rewritePattern(pattern, f.has("NC")), isNegated: isNegated})
+	expression := rewritePattern(pattern, flagsOf(w.Arguments[2:]).has("NC"))
+	rule.require(test{subject: path, expression: expression, isNegated: isNegated})
+	return rule
+}
+
+func (w Rewrite) rule(conditions [][]string) (Rule, error) {
+	rule, f := w.pattern(), flagsOf(w.Arguments[2:])
+	rule.Remarks = w.fileRemarks()
 	var last []int // The groups of a destination are those of the last condition that has any.
 	for _, condition := range conditions {
 		before := len(rule.tests)
@@ -208,11 +217,10 @@ func (w Rewrite) rule(conditions [][]string) (Rule, error) {
 	switch {
 	case f.has("P") || f.has("C") || f.has("S") || f.has("N"):
 		return rule, ErrNotRedirect
-	case status == 0 && to == "-" && f.has("L"):
-		rule.Remarks = append(rule.Remarks, "also keeps RedirectMatch from applying to its paths, which Apache does not")
-		return rule, nil
 	case rule.setStatus(status) != nil || isRedirect(status) && to == "-":
 		return rule, ErrNotRedirect
+	case rule.files == someFile:
+		return rule, errOnlyFiles
 	case !isRedirect(status):
 		return rule, nil
 	}
@@ -296,6 +304,8 @@ var (
 	overHTTPS = map[string]string{
 		"%{HTTPS}": "on", "%{SERVER_PORT}": "443", "%{REQUEST_SCHEME}": "https", "%{HTTP:X-FORWARDED-PROTO}": "https",
 		"%{ENV:HTTPS}": "on",
+		// It has a value only after a rewrite within the server.
+		"%{ENV:REDIRECT_STATUS}": "",
 	}
 	// otherComparison matches what is not a regular expression in a condition, such as -f and >5.
 	otherComparison = regexp.MustCompile(`^(?:-[a-zA-Z]$|-(?:eq|ne|lt|le|gt|ge)|[<>])`)
@@ -305,6 +315,9 @@ var (
 func (r *Rule) addCondition(arguments []string) error {
 	variable := strings.ToUpper(arguments[0])
 	pattern, isNegated := strings.CutPrefix(arguments[1], "!")
+	if fileTestOf(arguments) != "" {
+		return r.requireFile(isNegated)
+	}
 	of, isSubject := conditionSubjects[variable]
 	value, isOfHTTPS := overHTTPS[variable]
 	if !isSubject && !isOfHTTPS || otherComparison.MatchString(pattern) {

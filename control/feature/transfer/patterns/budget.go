@@ -22,10 +22,19 @@ var errOverBudget = errors.New("comes after more regular expressions than one im
 	"import it in a file of its own, or use fewer repetitions")
 
 // Budget bounds the expressions in the sets of one file. Its zero value is unused.
-type Budget struct{ spent int }
+type Budget struct {
+	spent    int // steps of programs
+	compared int // steps of comparing them
+	rivals   int // pairs of locations
+	compiled map[string]*regexp.Regexp
+	programs map[string]*syntax.Prog
+}
 
 // compile is the package's compile for an expression that is kept.
 func (b *Budget) compile(expression string) (*regexp.Regexp, error) {
+	if compiled, isKnown := b.compiled[expression]; isKnown {
+		return compiled, nil
+	}
 	if b.spent > maxFileSteps {
 		return nil, errOverBudget
 	}
@@ -34,7 +43,15 @@ func (b *Budget) compile(expression string) (*regexp.Regexp, error) {
 		return nil, err
 	}
 	b.spent += size
-	return regexp.Compile(expression)
+	compiled, err := regexp.Compile(expression)
+	if err != nil {
+		return nil, err
+	}
+	if b.compiled == nil {
+		b.compiled = map[string]*regexp.Regexp{}
+	}
+	b.compiled[expression] = compiled
+	return compiled, nil
 }
 
 // compile compiles an expression, or says why rules cannot use it.

@@ -4,7 +4,8 @@
 //
 // Each server has a function that turns the words of one redirect into a [Rule]: tests of the decoded path, the query
 // and the host in RE2 syntax, and a destination with groups of these tests. [Rule.On] settles all that depends on the
-// host. A [Set] takes the rules of one domain in the order in which the old server tried them.
+// host. [Except] takes out of it what an [Exception] has left to the site. A [Set]
+// takes the rules of one domain in the order in which the old server tried them.
 //
 // Errors and remarks are clauses whose subject is the redirect.
 package patterns

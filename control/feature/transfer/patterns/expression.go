@@ -100,6 +100,9 @@ func cutFlags(expression string) (flags, rest string) {
 // exactly returns the expression for a text and nothing else.
 func exactly(text string) string { return "^" + regexp.QuoteMeta(text) + "$" }
 
+// beginningWith returns the expression for all that begins with a text.
+func beginningWith(text string) string { return "^" + regexp.QuoteMeta(text) }
+
 // hasParameter returns the test that the query has a parameter whose value matches an expression.
 func hasParameter(name, value string) test {
 	return test{subject: query, expression: "(?:^|&)" + regexp.QuoteMeta(name) + "=" + value + "(?:&|$)"}

@@ -13,14 +13,25 @@ type Netlify struct {
 	Query  []string
 	To     string
 	Status int
+	// IsForced says that it also applies where the site has a file.
+	IsForced bool
 }
 
 // colonVariables matches the placeholders of Netlify, Vercel and Firebase, and the colon of a port.
 var colonVariables = regexp.MustCompile(`:(\w+)[*+]?|\$(\d)`)
 
-// Rule returns the rule for the redirect.
-func (n Netlify) Rule() (Rule, error) {
-	var rule Rule
+// Exception returns the exception that the rule is, if it shows a page of the site. It isConditional if it is for some
+// visitors only.
+func (n Netlify) Exception(isConditional bool) (e Exception, isException bool) {
+	e.Rule = n.tests()
+	if isConditional {
+		e.Doubt = errCondition("of the visitor")
+	}
+	return e, n.Status != 0 && !isRedirect(n.Status)
+}
+
+// tests returns a rule with the tests of the redirect.
+func (n Netlify) tests() (rule Rule) {
 	from := n.From
 	if name, _, _ := strings.Cut(from, "/"); strings.Contains(name, ".") && name != from { // It lacks its scheme.
 		from = "https://" + from
@@ -39,6 +50,15 @@ func (n Netlify) Rule() (Rule, error) {
 			expression = "(?P<" + placeholder + ">[^&]*)"
 		}
 		rule.require(hasParameter(name, expression))
+	}
+	return rule
+}
+
+// Rule returns the rule for the redirect.
+func (n Netlify) Rule() (Rule, error) {
+	rule := n.tests()
+	if !n.IsForced {
+		rule.files = noFile
 	}
 	if rule.setStatus(n.Status) != nil || !isRedirect(n.Status) { // With the others it shows a page of the site.
 		return rule, ErrNotRedirect

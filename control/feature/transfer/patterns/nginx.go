@@ -16,6 +16,7 @@ const (
 	inPreferredLocation
 	inRegexLocation
 	inPrefixLocation
+	afterLocation // deny, and the location that try_files falls back to
 )
 
 // nginxRule is a rule while the blocks around its directive are read.
@@ -25,31 +26,73 @@ type nginxRule struct {
 	last []int
 }
 
-// Nginx returns the rule for the words of return, rewrite or an entry of a map, in some blocks within a server.
-func Nginx(blocks [][]string, words []string) (Rule, error) {
-	var r nginxRule
-	for _, block := range blocks {
-		var err error
-		switch block[0] {
-		case "map":
-			return NginxEntry(block[min(1, len(block)-1)], words)
-		case "location":
-			err = r.enterLocation(block[1:])
-		case "if":
-			err = r.enterIf(block[1:])
-		default:
-			err = ErrNotRedirect
+// Nginx returns the rules for the words of return, rewrite, deny or an entry of a map, in some blocks within a server.
+// The innermost location among them must have been read to its end, and all others of its server.
+func Nginx(within *Location, blocks [][]string, words []string) (rules []Rule, err error) {
+	if len(blocks) > 0 && blocks[0][0] == "map" {
+		rule, err := NginxEntry(blocks[0][min(1, len(blocks[0])-1)], words)
+		return []Rule{rule}, err
+	}
+	if !within.isNamed() {
+		rule, err := within.rule(blocks, words)
+		return []Rule{rule}, err
+	}
+	for _, caller := range within.rivals() {
+		if caller.fallback != within.text || caller.isNamed() || len(rules) > maxAlternatives {
+			continue
 		}
+		rule, err := caller.rule(append(caller.blocks(), blocks[1:]...), words)
 		if err != nil {
+			return nil, err
+		}
+		rule.Rank, rule.files = Rank{stage: afterLocation}, noFile
+		rules = append(rules, rule)
+	}
+	if len(rules) == 0 || len(rules) > maxAlternatives {
+		return nil, ErrNotRedirect
+	}
+	return rules, nil
+}
+
+func (l *Location) rule(blocks [][]string, words []string) (_ Rule, err error) {
+	r := nginxRule{Rule: Rule{location: l}}
+	for _, block := range blocks {
+		if err := r.enter(block); err != nil {
 			return r.Rule, err
 		}
 	}
-	answer := r.answerWithReturn
-	if words[0] == "rewrite" {
-		answer = r.answerWithRewrite
+	switch words[0] {
+	case "rewrite":
+		err = r.answerWithRewrite(words[1:])
+	case "return":
+		err = r.answerWithReturn(words[1:])
+	default:
+		err = r.answerWithDeny(words)
 	}
-	err := answer(words[1:])
+	if err == nil && r.files == someFile {
+		err = errOnlyFiles
+	}
 	return r.Rule, err
+}
+
+// enter adds what a block requires.
+func (r *nginxRule) enter(block []string) error {
+	switch block[0] {
+	case "location":
+		return r.enterLocation(block[1:])
+	case "if":
+		return r.enterIf(block[1:])
+	}
+	return ErrNotRedirect
+}
+
+// answerWithDeny makes the rule refuse, if the words do so for every visitor of a location.
+func (r *nginxRule) answerWithDeny(words []string) error {
+	if strings.Join(words, " ") != "deny all" || r.location.allows || r.location == r.location.server {
+		return ErrNotRedirect
+	}
+	r.Rank = Rank{stage: afterLocation}
+	return r.setStatus(http.StatusForbidden)
 }
 
 // NginxEntry returns the rule for a key and a value in a map of a variable.
@@ -91,7 +134,7 @@ func (r *nginxRule) enterLocation(words []string) error {
 		return ErrNotRedirect
 	}
 	kind, text := SplitLocation(words)
-	beginning := test{subject: path, expression: "^" + regexp.QuoteMeta(text)}
+	beginning := test{subject: path, expression: beginningWith(text)}
 	switch kind {
 	case "=":
 		r.Rank = Rank{stage: inExactLocation}
@@ -117,6 +160,12 @@ func (r *nginxRule) enterIf(words []string) error {
 	switch len(words) {
 	case 1:
 		return r.compare(words[0], "~", ".")
+	case 2:
+		operator, isNegated := strings.CutPrefix(words[0], "!")
+		isOfPath := words[1] == "$request_filename" || words[1] == "$document_root$uri"
+		if isOfPath && (operator == "-f" || operator == "-e") {
+			return r.requireFile(isNegated)
+		}
 	case 3:
 		return r.compare(words[0], words[1], words[2])
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ var (
 		"that the cluster has ordered; it is left out")
 	// ErrNotRedirect says that the server does something else, or that the words are incomplete.
 	ErrNotRedirect = errors.New("is not a redirect")
+
+	errOnlyFiles = errors.New("is only for paths that have a file, which edges cannot know; write the rule by hand")
 
 	errPlaceholderInHost = errors.New(
 		"puts a part of the address into the host of its destination, with which anybody could send visitors anywhere; write a rule for each host")
@@ -52,18 +55,40 @@ type Rule struct {
 	// Hosts are the names of the site that it is for; none: any.
 	Hosts []string
 	Rank  Rank
-	// Status is that of a redirect or a refusal; 0 for a rule that only keeps later ones from applying.
+	// Status is that of a redirect or a refusal.
 	Status int
 	// Remarks say how it differs from the original.
 	Remarks []string
 
 	tests []test
+	files files
+	// location is the one of nginx that it is in; nil: none.
+	location *Location
 	// to is a template with {host}, {path}, {query} and, for a group of a test, {TEST.GROUP}.
 	to string
 }
 
 // Redirects reports whether the rule has a destination.
 func (r *Rule) Redirects() bool { return r.to != "" }
+
+// IfMissing reports whether the rule applies only where the site has no page.
+func (r *Rule) IfMissing() bool { return r.files == noFile }
+
+// IgnoreFiles makes the rule one for a domain without an origin, where every page is missing.
+func (r *Rule) IgnoreFiles() { r.files = anyFile }
+
+// requireFile adds the condition that there is a file at the path, or that there is none.
+func (r *Rule) requireFile(isNegated bool) error {
+	wanted := someFile
+	if isNegated {
+		wanted = noFile
+	}
+	if r.files != anyFile && r.files != wanted {
+		return errOnlyFiles
+	}
+	r.files = wanted
+	return nil
+}
 
 // require adds a test, and returns its index.
 func (r *Rule) require(t test) int {
@@ -201,20 +226,25 @@ func (r *Rule) LeadsToPath() bool { return strings.HasPrefix(r.to, "/") }
 // Site returns the scheme and host of the destination, or "" if it is a path.
 func (r *Rule) Site() string { return origin.FindString(r.to) }
 
-// OnlyRoot returns the rule for the bare domain alone, if it may apply there.
-func (r *Rule) OnlyRoot() (Rule, bool) {
-	if len(r.beginning()) > len("/") {
-		return Rule{}, false
+// MatchesPath reports whether the tests of the path hold for a decoded one.
+func (r *Rule) MatchesPath(decoded string) bool {
+	return !slices.ContainsFunc(r.tests, func(t test) bool { return t.subject == path && !t.holdsFor(decoded) })
+}
+
+func (t test) holdsFor(text string) bool {
+	expression, err := compile(t.expression)
+	return err == nil && expression.MatchString(text) != t.isNegated
+}
+
+// LeadsToItself returns the rule's destination, if that is always the same and the rule applies to it.
+func (r *Rule) LeadsToItself() (address Exact, does bool) {
+	to, _, _ := strings.Cut(lastInQuery.ReplaceAllString(r.to, "$1"), "#")
+	to, address.Query, _ = strings.Cut(to, "?")
+	decoded, err := url.PathUnescape(to)
+	if err != nil || !r.LeadsToPath() || r.IfMissing() || strings.Contains(to+address.Query, "{") {
+		return address, false
 	}
-	for _, t := range r.tests {
-		if t.subject != path {
-			continue
-		}
-		if expression, err := compile(t.expression); err != nil || expression.MatchString("/") == t.isNegated {
-			return Rule{}, false
-		}
-	}
-	root := r.clone()
-	root.require(test{subject: path, expression: "^/$"})
-	return root, true
+	address.Path = decoded
+	failsForQuery := func(t test) bool { return t.subject == query && !t.holdsFor(address.Query) }
+	return address, r.MatchesPath(decoded) && !slices.ContainsFunc(r.tests, failsForQuery)
 }

@@ -11,13 +11,16 @@ import (
 // MaxRules is how many rules a set takes.
 const MaxRules = 5000
 
-var (
-	errFull = fmt.Errorf("comes after %d other patterns for its domain; import it in a file of its own", MaxRules)
-	errLoop = errors.New("leads to the address that it is for, at least on this domain; leave it out")
-)
+var errFull = fmt.Errorf("comes after %d other patterns for its domain; import it in a file of its own", MaxRules)
+
+// ErrLoop refuses a redirect that would never end.
+var ErrLoop = errors.New("leads to the address that it is for, at least on this domain; leave it out")
 
 // Set is the rules of one domain, in the order in which they are tried. Its zero value is empty.
 type Set struct {
+	// MergesSlashes says that the old server read several slashes in a row as one.
+	MergesSlashes bool
+
 	members []*member
 	// byBeginning has the members by what their paths begin with, in lower case.
 	byBeginning map[string][]*member
@@ -44,7 +47,11 @@ func (m *member) holds(e example) bool {
 }
 
 // Add appends the rules of a row, which have been placed: all or none. It charges them to the budget of their file.
-func (s *Set) Add(row uint64, rules []Rule, budget *Budget) error {
+func (s *Set) Add(row uint64, whole []Rule, budget *Budget) error {
+	var rules []Rule
+	for _, rule := range whole {
+		rules = append(rules, rule.withFewerWords()...)
+	}
 	if len(s.members)+len(rules) > MaxRules {
 		return errFull
 	}
@@ -75,7 +82,7 @@ func (m *member) prepare(budget *Budget) error {
 	}
 	to, err := m.destinationFor(e)
 	if err == nil && to == strings.TrimSuffix(e.sentPath()+"?"+e.query, "?") {
-		return errLoop
+		return ErrLoop
 	}
 	return nil
 }
@@ -106,7 +113,7 @@ func (s *Set) Len() int { return len(s.members) }
 // Remove removes the rules of some rows.
 func (s *Set) Remove(isRemoved func(row uint64) bool) {
 	kept := slices.DeleteFunc(s.members, func(m *member) bool { return isRemoved(m.row) })
-	*s = Set{}
+	*s = Set{MergesSlashes: s.MergesSlashes}
 	for _, m := range kept {
 		s.append(m)
 	}

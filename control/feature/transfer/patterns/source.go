@@ -10,6 +10,9 @@ import (
 // maxTests is how many rules of a set get a test.
 const maxTests = 200
 
+// MergesSlashes is the line by which the source of a set says so.
+const MergesSlashes = "merge_slashes: true"
+
 // Source is a set as a rule set's YAML.
 type Source struct {
 	Text []byte
@@ -36,6 +39,9 @@ func (s *Set) Source(name, domain string) *Source {
 	source.line(0, "# Imported redirects, in the order in which the old server tried them.")
 	source.line(0, "name: %s", name)
 	source.line(0, "paths: all")
+	if s.MergesSlashes {
+		source.line(0, MergesSlashes)
+	}
 	source.line(0, "rules:")
 	source.line(0, "  - name: links come first")
 	source.line(0, `    when: '!link.missing || visit.host != %q'`, domain)
@@ -60,19 +66,17 @@ func (m *member) write(source *Source) {
 	if m.Redirects() {
 		source.line(m.row, "    to: %s", quoted(to))
 	}
-	if m.Status != 0 {
-		source.line(m.row, "    status: %d", m.Status)
+	source.line(m.row, "    status: %d", m.Status)
+	if m.IfMissing() {
+		source.line(m.row, "    if_missing: true")
 	}
 }
 
 func (m *member) action() string {
-	switch {
-	case m.Redirects():
+	if m.Redirects() {
 		return "route"
-	case m.Status != 0:
-		return "deny"
 	}
-	return "pass"
+	return "deny"
 }
 
 // inRuleLanguage returns the condition and the destination. The rule language knows groups by their numbers if one
@@ -142,7 +146,7 @@ func quoted(text string) string {
 // writeTest writes a test for a rule, if there is an example that no earlier rule takes.
 func (s *Set) writeTest(source *Source, m *member, domain string) {
 	e, isFound := m.example()
-	if !isFound || s.first(e) != m || !isOrdinary(e.path+e.query) {
+	if !isFound || s.first(e) != m || !isOrdinary(e.path+e.query) || strings.Contains(e.path, "//") {
 		return
 	}
 	visit := "host: " + quoted(domain) + ", path: " + quoted(e.sentPath())

@@ -1,0 +1,179 @@
+package patterns
+
+import (
+	"slices"
+	"strings"
+)
+
+// Location is a location of nginx, or the server or map around some directives. nginx chooses one location for a
+// request, so each is an exception to the redirects of those that it is preferred to.
+type Location struct {
+	row    uint64
+	words  []string // of its first line
+	kind   string   // its modifier
+	text   string   // its path, expression or name
+	chain  []*Location
+	server *Location // itself for a server
+	number int       // among those of its server
+
+	// answers says that it redirects or refuses every request, and keeps that it has given some a page before.
+	answers, keeps bool
+	// allows says that deny all is not for everybody.
+	allows bool
+	// fallback is the name of the location for paths without a file.
+	fallback string
+
+	// all are the locations of a server, and serving those that do not answer every request; nil: not sought yet.
+	all, serving []*Location
+	placed       map[Place]*Exception
+}
+
+// NewServer returns a server without locations.
+func NewServer() *Location {
+	server := &Location{}
+	server.server = server
+	return server
+}
+
+// Server returns the server that a location is in. It may be nil.
+func (l *Location) Server() *Location {
+	if l == nil {
+		return nil
+	}
+	return l.server
+}
+
+// Enter adds a location within this one, given the words of its first line.
+func (l *Location) Enter(row uint64, words []string) *Location {
+	inner := &Location{row: row, words: words, server: l.server, number: len(l.server.all)}
+	inner.kind, inner.text = SplitLocation(words[1:])
+	inner.chain = append(slices.Clip(l.chain), inner)
+	l.server.all = append(l.server.all, inner)
+	return inner
+}
+
+// Note takes a directive in the location. It isDirect unless it is in another block, such as if.
+func (l *Location) Note(words []string, isDirect bool) {
+	last := words[len(words)-1]
+	switch {
+	case staysInServer(words):
+		l.keeps = true
+	case words[0] == "return" && isDirect:
+		l.answers = l.answers || !l.keeps
+	case words[0] == "allow" || words[0] == "satisfy":
+		l.allows = true
+	case words[0] == "try_files" && slices.Contains(words, "$uri") && strings.HasPrefix(last, "@"):
+		l.fallback = last
+	}
+}
+
+func (l *Location) isNamed() bool  { return strings.HasPrefix(l.text, "@") }
+func (l *Location) isRegex() bool  { return strings.HasPrefix(l.kind, "~") }
+func (l *Location) isPrefix() bool { return l.kind == "" || l.kind == "^~" }
+
+// blocks returns the first lines of the location and of those around it.
+func (l *Location) blocks() (blocks [][]string) {
+	for _, outer := range l.chain {
+		blocks = append(blocks, outer.words)
+	}
+	return blocks
+}
+
+// isPreferredTo reports whether nginx chooses the location for a path that another matches too.
+func (l *Location) isPreferredTo(other *Location) bool {
+	depth := 0
+	for depth < min(len(l.chain), len(other.chain)) && l.chain[depth] == other.chain[depth] {
+		depth++
+	}
+	if depth == len(l.chain) || depth == len(other.chain) { // One is within the other.
+		return depth < len(l.chain)
+	}
+	own, rival := l.chain[depth], other.chain[depth]
+	switch {
+	case l.kind == "=" && !own.isRegex():
+		return true
+	case own.isPrefix() && rival.isPrefix():
+		return len(own.text) > len(rival.text)
+	case own.isPrefix():
+		return own.kind == "^~" || l.isRegex()
+	case rival.isPrefix():
+		return rival.kind != "^~" && !other.isRegex()
+	}
+	return own.number < rival.number
+}
+
+// rivals returns the locations that may be exceptions to this one's redirects. Most of those that answer every request
+// need not be, because their rules come first.
+func (l *Location) rivals() []*Location {
+	server := l.server
+	if l.kind == "^~" {
+		return slices.DeleteFunc(slices.Clone(server.all), func(other *Location) bool {
+			return other.answers && other.kind != "" && len(other.chain) == 1
+		})
+	}
+	if server.serving == nil {
+		server.serving = slices.DeleteFunc(slices.Clone(server.all), func(other *Location) bool {
+			return other.answers && len(other.chain) == 1
+		})
+	}
+	return server.serving
+}
+
+// Exceptions returns the exceptions that the location of a rule has from other locations.
+func (r *Rule) Exceptions(place Place, budget *Budget) (exceptions []*Exception, err error) {
+	own := r.location
+	if own == nil || own == own.server || own.kind == "=" {
+		return nil, nil
+	}
+	if own.kind == "^~" {
+		budget.rivals += len(own.server.all)
+	}
+	if budget.rivals > maxRivals {
+		return nil, errOverBudget
+	}
+	for _, rival := range own.rivals() {
+		budget.rivals++
+		if !rival.isNamed() && rival.isPreferredTo(own) {
+			exceptions = append(exceptions, rival.exceptionTo(own, place))
+		}
+	}
+	return exceptions, nil
+}
+
+// maxRivals is how many pairs of locations are compared for one file.
+const maxRivals = 50_000_000
+
+// exceptionTo returns the location as an exception to another.
+func (l *Location) exceptionTo(other *Location, place Place) *Exception {
+	if l.kind == "^~" && other.isRegex() {
+		return l.exception(place, l.longerPrefixes())
+	}
+	if l.placed[place] == nil {
+		l.placed = map[Place]*Exception{place: l.exception(place, nil)}
+	}
+	return l.placed[place]
+}
+
+// longerPrefixes returns the plain locations below this one. Where one of them matches, regular expressions are tried.
+func (l *Location) longerPrefixes() (longer []*Location) {
+	for _, other := range l.server.all {
+		if other.kind == "" && len(other.chain) == len(l.chain) && strings.HasPrefix(other.text, l.text) {
+			longer = append(longer, other)
+		}
+	}
+	return longer
+}
+
+func (l *Location) exception(place Place, without []*Location) *Exception {
+	var r nginxRule
+	for _, outer := range l.chain {
+		if outer == l || l.isRegex() || outer.isRegex() { // A path within another begins with it.
+			_ = r.enterLocation(outer.words[1:]) // A named one has no tests.
+		}
+	}
+	for _, other := range without {
+		r.require(test{subject: path, expression: beginningWith(other.text), isNegated: true})
+	}
+	placed, _ := Exception{Row: l.row, Rule: r.Rule}.On(place) // It has no tests of the host.
+	return placed
+}
