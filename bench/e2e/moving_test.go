@@ -30,6 +30,8 @@ type oldSite struct {
 	head  []string // lines before the rules
 	// origin is what its domain gets; "": none.
 	origin string
+	// pages are the paths at which the server has files.
+	pages []string
 }
 
 type oldRule struct {
@@ -524,6 +526,13 @@ func (s oldSite) lines() []string {
 	return lines
 }
 
+func (s oldSite) writePages(t *testing.T, root string) {
+	t.Helper()
+	for _, page := range s.pages {
+		write(t, filepath.Join(root, page), []string{"a living page"})
+	}
+}
+
 func startApache(t *testing.T, sites []oldSite) string {
 	t.Helper()
 	dir, address := serverFolder(t), freeAddress(t)
@@ -543,6 +552,7 @@ func startApache(t *testing.T, sites []oldSite) string {
 			config = append(config, "RewriteEngine On", "RewriteMap to txt:"+root+"/map", "RewriteCond ${to:$1} .", "RewriteRule ^/(.*)$ ${to:$1} [R,L,UnsafeAllow3F]")
 		} else {
 			write(t, filepath.Join(root, ".htaccess"), site.lines())
+			site.writePages(t, root)
 		}
 		config = append(config, "</VirtualHost>")
 	}
@@ -566,7 +576,8 @@ func startNginx(t *testing.T, sites []oldSite) string {
 			config = append(config, fmt.Sprintf("map $uri $to%d { include %s; } %s if ($to%[1]d) { return 302 $to%[1]d; } location / { return 404; } }", n, file, server))
 		case "nginx.conf":
 			write(t, file, site.lines())
-			config = append(config, server+"include "+file+"; }")
+			site.writePages(t, file+".pages")
+			config = append(config, server+"root "+file+".pages; include "+file+"; }")
 		}
 	}
 	write(t, filepath.Join(dir, "nginx.conf"), append(config, "}"))
