@@ -121,6 +121,16 @@ func TestSuggestionsByReason(t *testing.T) {
 	n.do("GET", movingShop+"/missing?reason=none&reason=query", "").want(200).is("[]", "paths")
 }
 
+// The link for a script would take all of its addresses.
+func TestScriptWithMissingPagesIsNotSure(t *testing.T) {
+	t.Parallel()
+	n := openMovingShop(t)
+	n.noteMissing("/about.php", "/about.php?id=5")
+	n.do("GET", movingShop+"/missing?reason=query", "").want(200).is("/about.php", "paths", 1, "path")
+	n.do("POST", movingShop+"/redirects", `{"redirects":[{"from":"/about.php","to":"/about"}]}`).want(200)
+	n.do("GET", "/v1/links/shop.example/about.php", "").want(200).is(true, "if_missing")
+}
+
 func TestMoveRefusals(t *testing.T) {
 	t.Parallel()
 	n := openMovingShop(t)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
-	"time"
 
 	"suodi/control/api/endpoint"
 	"suodi/control/feature/sites/move"
@@ -158,8 +157,12 @@ func (s *Service) createRedirects(
 	var rows []json.RawMessage
 	var valid []pathRedirect
 	err := s.Backend.ReadLocal(ctx, func(r raftstore.Reader) error {
+		queried, err := move.QueriedPaths(r, site, s.Now())
+		if err != nil {
+			return err
+		}
 		for _, one := range wanted {
-			row, err := rowOf(r, site, one, s.Now())
+			row, err := rowOf(site, one, queried[sitepath.Of(one.From)])
 			if err != nil {
 				body.refuse(one, endpoint.RefusalToReader(ctx, err))
 				continue
@@ -187,12 +190,8 @@ func (s *Service) createRedirects(
 }
 
 // rowOf returns the request that creates the link for a redirect.
-func rowOf(r raftstore.Reader, site link.Domain, wanted pathRedirect, now time.Time) (json.RawMessage, error) {
-	known, err := state.GetMissingPath(r, string(site), sitepath.Of(wanted.From), now)
-	if err != nil {
-		return nil, err
-	}
-	redirect, err := move.NewRedirect(site, wanted.From, wanted.To, known.GetQueried())
+func rowOf(site link.Domain, wanted pathRedirect, queried bool) (json.RawMessage, error) {
+	redirect, err := move.NewRedirect(site, wanted.From, wanted.To, queried)
 	if err != nil {
 		return nil, err
 	}

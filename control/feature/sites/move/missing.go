@@ -97,6 +97,7 @@ func (c *Indexes) Survey(ctx context.Context, r raftstore.Reader, q Query) (*Sur
 	if err != nil {
 		return nil, err
 	}
+	markQueried(all)
 	slices.SortFunc(all, byDemand)
 	if err := s.match(ctx, all); err != nil {
 		return nil, err
@@ -106,6 +107,34 @@ func (c *Indexes) Survey(ctx context.Context, r raftstore.Reader, q Query) (*Sur
 		s.add(survey, all[i])
 	}
 	return survey, cmp.Or(s.err, ctx.Err())
+}
+
+// markQueried marks /index.php as requested with parameters if /index.php?id=5 is missing too.
+func markQueried(all []Missing) {
+	queried := map[string]bool{}
+	for _, address := range all {
+		noteQueried(queried, address.MissingPath)
+	}
+	for _, address := range all {
+		address.Queried = address.GetQueried() || queried[address.GetPath()]
+	}
+}
+
+func noteQueried(queried map[string]bool, address *feedpb.MissingPath) {
+	if address.GetQueried() {
+		path, _, _ := strings.Cut(address.GetPath(), "?")
+		queried[path] = true
+	}
+}
+
+// QueriedPaths returns the paths of a site that were missing when they were requested with parameters.
+func QueriedPaths(r raftstore.Reader, domain link.Domain, now time.Time) (map[string]bool, error) {
+	queried := map[string]bool{}
+	err := state.EachMissingPath(r, string(domain), now, func(address *feedpb.MissingPath) error {
+		noteQueried(queried, address)
+		return nil
+	})
+	return queried, err
 }
 
 func byDemand(a, b Missing) int {
@@ -177,7 +206,7 @@ func (s *surveyor) addLinks(trend *Trend) error {
 
 // add counts a path, and lists it if it is wanted. A scanner's paths that are not listed cost no look at the state.
 func (s *surveyor) add(survey *Survey, path Missing) {
-	mayBeListed := s.wantsUnsure && survey.Left == 0
+	mayBeListed := survey.Left == 0 && s.mayWant(path.Reason)
 	isCounted := s.Totals && (path.Page != "" || s.searched < maxSearched)
 	if !path.Reason.IsSure() && !mayBeListed && !isCounted {
 		survey.Unsearched++
@@ -197,6 +226,14 @@ func (s *surveyor) add(survey *Survey, path Missing) {
 	default:
 		survey.Paths = append(survey.Paths, path)
 	}
+}
+
+// mayWant reports whether a path may be wanted once its match, which is not sure, has been settled.
+func (s *surveyor) mayWant(match Reason) bool {
+	if match == Alike {
+		return s.wants(Alike) || s.wants(None)
+	}
+	return s.wantsUnsure
 }
 
 // settle returns the suggestion for a path that no link answers.
