@@ -49,7 +49,7 @@
 		display: flex;
 		transition: rotate var(--quick);
 	}
-	.open .turn {
+	.open > button .turn {
 		rotate: 180deg;
 	}
 	.inside {

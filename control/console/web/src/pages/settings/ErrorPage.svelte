@@ -39,9 +39,9 @@
 <div class="page" role="group" aria-label={w().errorPage}>
 	<strong>{w().errorPage}</strong>
 	<div>
-		<FileButton label={w().chooseHTML} accept=".html,.htm,text/html" icon="code" onfile={take} />
+		<FileButton label={w().chooseHTML} accept=".html,.htm,text/html" icon="plus" onfile={take} />
 		{#if html}
-			<span class="second">{w().ownPage(kibibytes)}</span>
+			<span class="second">{kibibytes} KiB</span>
 			<Button kind="bare" icon="trash" label={w().removePage} onclick={() => (html = '')} />
 		{/if}
 	</div>

@@ -85,6 +85,7 @@
 						label={w().idleSeconds}
 						bind:value={site.idleSeconds}
 						inputmode="numeric"
+						placeholder="30"
 						help={w().idleHelp}
 						error={fieldError(error, 'origin_idle_seconds')}
 					/>

@@ -49,7 +49,7 @@
 		{#if error}<Note kind="bad">{errorMessage(error)}</Note>{/if}
 		{#each pools as { path, urls } (path)}
 			<div>
-				{#if pools.length > 1}<h3>{path ? escapeControls(path) : w().otherPaths}</h3>{/if}
+				{#if pools.length > 1}<strong>{path ? escapeControls(path) : w().otherPaths}</strong>{/if}
 				<ul>
 					{#each urls as url (url)}
 						{@const server = serverAt(path, url)}
@@ -72,9 +72,9 @@
 </section>
 
 <style>
-	h3 {
+	strong {
+		display: block;
 		padding-block: 0.25rem;
-		font: inherit;
 		font-weight: 600;
 	}
 	li {

@@ -37,8 +37,10 @@
 <header>
 	<h1>{site?.name ?? w().site}</h1>
 	{#if site}
-		<Button kind="bare" href="/links?domain={site.name}">{w().links}</Button>
-		{#if session.may('put-domain')}<Button href="/settings?domain={site.name}">{w().settings}</Button>{/if}
+		<div>
+			<Button kind="bare" href="/links?domain={site.name}">{w().links}</Button>
+			{#if session.may('put-domain')}<Button href="/settings?domain={site.name}">{w().settings}</Button>{/if}
+		</div>
 	{/if}
 </header>
 {#if error}
@@ -65,11 +67,14 @@
 {/if}
 
 <style>
-	header {
+	header,
+	header div {
 		display: flex;
 		flex-wrap: wrap;
 		align-items: center;
 		gap: 0.5rem;
+	}
+	header {
 		margin-bottom: 1.25rem;
 	}
 	h1 {
