@@ -148,7 +148,8 @@ func TestClusterGoAccessReadsTheCombinedLog(t *testing.T) {
 			if !strings.HasPrefix(lines[2], address+" - - [") || !strings.HasSuffix(lines[2], end) {
 				t.Errorf("the line is %s", lines[2])
 			}
-			out, err := exec.CommandContext(t.Context(), "goaccess", file, "--log-format=COMBINED", "-o", "json").Output()
+			goaccess := exec.CommandContext(t.Context(), "goaccess", file, "--log-format=COMBINED", "-o", "json")
+			out, err := goaccess.Output()
 			check(t, err)
 			var report struct {
 				General struct {

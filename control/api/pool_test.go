@@ -13,8 +13,8 @@ import (
 const wholeSite = `{"origins":["HTTP://A.example/","http://b.example","http://a.example"],"origin_host":"App.example",
 	"origin_health":"/up?deep=1","origin_idle_seconds":4,"drop_headers":["x-powered-by","Server"],"https_only":true,
 	"error_page":"<p>Back soon","redirect_to":"https://WWW.shop.example/",
-	"origin_paths":[{"path":"/news/a%20b/","origins":["http://c.example"]},{"path":"/blog","origins":["http://d.example"],
-	"host":"blog.example:8080"}]}`
+	"origin_paths":[{"path":"/news/a%20b/","origins":["http://c.example"]},
+	{"path":"/blog","origins":["http://d.example"],"host":"blog.example:8080"}]}`
 
 func TestPoolFieldsAreKeptUnlessNamed(t *testing.T) {
 	t.Parallel()
@@ -105,7 +105,8 @@ func TestBadPoolFields(t *testing.T) {
 		}
 		body := `{"origin":"` + first + `",` + fields + `}`
 		n.do("PUT", sitePath, body).problem(422, want)
-		if chinese := n.do("PUT", sitePath, body, "Accept-Language", "zh-CN"); strings.Contains(string(chinese.body), want) {
+		chinese := n.do("PUT", sitePath, body, "Accept-Language", "zh-CN")
+		if strings.Contains(string(chinese.body), want) {
 			t.Errorf("not translated: %s", chinese.body)
 		}
 	}
@@ -128,7 +129,8 @@ func TestPoolsWaitForOlderEdgesAndWorkers(t *testing.T) {
 	n.do("PATCH", path, two).problem(409, "too old for origins: old; upgrade")
 	n.do("PATCH", path, `{"https_only":true}`).problem(409, "too old for https_only: old")
 
-	current := feed.Edge{ID: "new", Level: feed.LatestLevel, Workers: []*feedpb.WorkerReport{{Name: "near", AskedAt: 1}}}
+	current := feed.Edge{ID: "new", Level: feed.LatestLevel}
+	current.Workers = []*feedpb.WorkerReport{{Name: "near", AskedAt: 1}}
 	backend.edges.Store(&[]feed.Edge{current})
 	n.do("PATCH", path, two).problem(409, "workers are too old for origins: near; build")
 	n.do("PUT", sitePath, two).want(200)

@@ -53,7 +53,12 @@ func (v *visit) readKey() flow {
 	if v.domain.httpsUntil != 0 && v.needsHTTPS(host) {
 		return v.redirectForGood("https://"+string(host)+v.httpsPort(), outcomeToHTTPS)
 	}
-	path, query := cutAt(request.Target, '?')
+	return v.readTarget()
+}
+
+// readTarget reads slug and query of a request whose domain is known, and answers the paths that name no link.
+func (v *visit) readTarget() flow {
+	path, query := cutAt(v.request.Target, '?')
 	if query != nil {
 		v.query = query[1:]
 	}

@@ -12,13 +12,16 @@ import (
 func TestFailingOriginFailsTheStatus(t *testing.T) {
 	t.Parallel()
 	working := client.OriginServer{Domain: "shop.example", Path: "/blog", URL: "http://10.0.0.7"}
-	edges := &client.Fleet{Edges: []client.Edge{{ID: "a", IoUring: true, OriginServers: []client.OriginServer{working}}}}
+	finding := func(id string, server client.OriginServer) client.Edge {
+		return client.Edge{ID: id, IoUring: true, OriginServers: []client.OriginServer{server}}
+	}
+	edges := &client.Fleet{Edges: []client.Edge{finding("a", working)}}
 	if err := checkOrigins(edges); err != nil {
 		t.Errorf("with a working server: %v", err)
 	}
 	failing := working
 	failing.FailingSince, failing.Failure = new(time.Now()), "cannot connect"
-	edges.Edges = append(edges.Edges, client.Edge{ID: "b", IoUring: true, OriginServers: []client.OriginServer{failing}})
+	edges.Edges = append(edges.Edges, finding("b", failing))
 	if got := fmt.Sprint(checkOrigins(edges)); got != "origins of shop.example/blog need attention" {
 		t.Errorf("with a failing one: %s", got)
 	}

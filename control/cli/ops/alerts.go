@@ -118,7 +118,8 @@ var alerts = []alert{
 	},
 	{
 		name: "SuodiSiteFails", severity: "page", wait: "1m", run: "suodi fleet",
-		when: `sum by (domain) (rate(suodi_edge_origin_requests_total{result!~"[1-4]xx|bad_request|visitor_left"}[4m]))` +
+		when: `sum by (domain) (rate(suodi_edge_origin_requests_total` +
+			`{result!~"[1-4]xx|bad_request|visitor_left"}[4m]))` +
 			` / sum by (domain) (rate(suodi_edge_origin_requests_total[4m])) > 0.05`,
 		summary: "{{ $value | humanizePercentage }} of the requests for pages of {{ $labels.domain }} fail",
 	},

@@ -113,7 +113,8 @@ func (f *SiteFields) originSettings() origin.Settings {
 		ErrorPage:       f.ErrorPage,
 	}
 	for _, p := range f.OriginPaths {
-		settings.Paths = append(settings.Paths, origin.Pool{Path: p.Path, URLs: p.Origins, Host: p.Host, Health: p.Health})
+		pool := origin.Pool{Path: p.Path, URLs: p.Origins, Host: p.Host, Health: p.Health}
+		settings.Paths = append(settings.Paths, pool)
 	}
 	return settings
 }
@@ -140,7 +141,9 @@ func siteFieldsOf(domain *statepb.Domain) SiteFields {
 		fields.Headers[header.GetName()] = header.GetValue()
 	}
 	for _, pool := range feed.PoolsOf(stored) {
-		shown := OriginPath{Path: pool.GetPath(), Origins: pool.GetUrls(), Host: pool.GetHost(), Health: pool.GetHealthPath()}
+		shown := OriginPath{
+			Path: pool.GetPath(), Origins: pool.GetUrls(), Host: pool.GetHost(), Health: pool.GetHealthPath(),
+		}
 		if shown.Path == "" {
 			fields.Origins, fields.OriginHost, fields.OriginHealth = shown.Origins, shown.Host, shown.Health
 		} else {

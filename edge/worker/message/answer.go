@@ -30,8 +30,8 @@ func AppendOrder(dst []byte, kind Kind, body string) []byte {
 	return append(append(append(dst, kind...), "\n0\n\n\n0\n\n"...), body...)
 }
 
-// AppendResponse appends the answer for a response. If that passes the request, the pool has the servers in the order in
-// which to try them.
+// AppendResponse appends the answer for a response. If that passes the request, the pool has the servers in the order
+// in which to try them.
 func AppendResponse(dst []byte, visit *Visit, response *answer.Response, pool *feedpb.Pool) []byte {
 	request := &visit.Request
 	if response.Passage.Site != nil && hasLooped(request) {
@@ -46,8 +46,9 @@ func AppendResponse(dst []byte, visit *Visit, response *answer.Response, pool *f
 	if passage.IfMissing {
 		kind = TryOrigin
 	}
+	host := cmp.Or(pool.GetHost(), passage.Host)
 	for _, line := range [...]string{
-		string(kind), strconv.Itoa(response.Status), origin, cmp.Or(pool.GetHost(), passage.Host), strconv.Itoa(int(seconds)),
+		string(kind), strconv.Itoa(response.Status), origin, host, strconv.Itoa(int(seconds)),
 	} {
 		dst = appendLine(dst, line)
 	}

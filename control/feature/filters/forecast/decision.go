@@ -35,8 +35,8 @@ func decisionOf(verdict *model.Verdict) Decision {
 	return d
 }
 
-// failuresTried is how often a filter may fail before its failures are taken to repeat. Each costs a new instance, which
-// can take milliseconds, so that a thousand visits by one crawler would use up the time of a forecast.
+// failuresTried is how often a filter may fail before its failures are taken to repeat. Each costs a new instance,
+// which can take milliseconds, so that a thousand visits by one crawler would use up the time of a forecast.
 const failuresTried = 20
 
 // Decide returns what a filter decides about each of some requests, if it is the only one of a setup. One that keeps
