@@ -1,18 +1,22 @@
 package answer
 
-import (
-	"suodi/control/protocol/feed/feedpb"
-	"suodi/control/protocol/worker/workerpb"
-)
+import "suodi/control/protocol/feed/feedpb"
 
-// A worker passes requests itself, also those that a native edge has answered for it. The origin's answer arrives
-// later, and perhaps in another instance, so what is needed then travels with the request.
+// CarriedPassage is what decides the headers that a visitor gets with an origin's answer. A worker passes requests
+// itself, also those that a native edge has answered for it. The origin's answer arrives later, and perhaps in another
+// instance, so this travels with the request.
+type CarriedPassage struct {
+	DroppedHeaders            []string
+	DomainHeaders             []*feedpb.Header
+	Host                      string
+	Encrypted, HasCredentials bool
+}
 
-// ForWorker returns what ResumePassage needs for the answer of a pool.
-func (p *Passage) ForWorker(pool *feedpb.Pool) *workerpb.Passage {
-	carried := &workerpb.Passage{
-		Pool: pool, DroppedHeaders: p.Site.Origin.GetDroppedHeaders(),
-		Host: p.Host, Encrypted: p.Encrypted, HasCredentials: p.hasCredentials,
+// Carried returns what of a passage travels with its request.
+func (p *Passage) Carried() CarriedPassage {
+	carried := CarriedPassage{
+		DroppedHeaders: p.Site.Origin.GetDroppedHeaders(),
+		Host:           p.Host, Encrypted: p.Encrypted, HasCredentials: p.hasCredentials,
 	}
 	for _, header := range p.domain.headers {
 		carried.DomainHeaders = append(carried.DomainHeaders, &feedpb.Header{Name: header.name, Value: header.value})
@@ -20,14 +24,14 @@ func (p *Passage) ForWorker(pool *feedpb.Pool) *workerpb.Passage {
 	return carried
 }
 
-// ResumePassage returns a response that is good for AdaptOriginHeaders, and for nothing else. It adds some fields.
-func ResumePassage(carried *workerpb.Passage, fields []Field) *Response {
-	headers, _ := headersOf(&feedpb.Domain{Headers: carried.GetDomainHeaders()}) // They were checked before.
+// Resume returns a response that adds some fields. It is good for AdaptOriginHeaders, and for nothing else.
+func (c CarriedPassage) Resume(fields []Field) *Response {
+	headers, _ := headersOf(&feedpb.Domain{Headers: c.DomainHeaders}) // They were checked before.
 	return &Response{Fields: fields, Passage: Passage{
-		Site:           &Site{Origin: &feedpb.Origin{DroppedHeaders: carried.GetDroppedHeaders()}},
-		Host:           carried.GetHost(),
-		Encrypted:      carried.GetEncrypted(),
-		hasCredentials: carried.GetHasCredentials(),
+		Site:           &Site{Origin: &feedpb.Origin{DroppedHeaders: c.DroppedHeaders}},
+		Host:           c.Host,
+		Encrypted:      c.Encrypted,
+		hasCredentials: c.HasCredentials,
 		domain:         &domain{headers: headers},
 	}}
 }

@@ -25,7 +25,11 @@ func appendPassage(dst []byte, passage *answer.Passage, pool *feedpb.Pool) []byt
 	if passage.Site.Origin.GetErrorPage() != "" {
 		dst = appendLine(appendLine(dst, ":error-page"), "1")
 	}
-	encoded, err := proto.Marshal(passage.ForWorker(pool))
+	carried := passage.Carried()
+	encoded, err := proto.Marshal(&workerpb.Passage{
+		Pool: pool, DroppedHeaders: carried.DroppedHeaders, DomainHeaders: carried.DomainHeaders,
+		Host: carried.Host, Encrypted: carried.Encrypted, HasCredentials: carried.HasCredentials,
+	})
 	if err != nil { // The visitor's host is not UTF-8, so no Location has it.
 		return dst
 	}
@@ -54,13 +58,20 @@ func AppendAdapted(dst, text []byte) ([]byte, error) {
 		headers[name] = append(headers[name], string(field.Value))
 		spellings[name] = field.Name
 	}
-	answer.ResumePassage(carried, added).AdaptOriginHeaders(status, headers, carried.GetPool())
+	carriedBy(carried).Resume(added).AdaptOriginHeaders(status, headers, carried.GetPool())
 	for _, name := range slices.Sorted(maps.Keys(headers)) {
 		for _, value := range headers[name] {
 			dst = appendLine(appendLine(dst, cmp.Or(spellings[name], name)), value)
 		}
 	}
 	return dst, nil
+}
+
+func carriedBy(sent *workerpb.Passage) answer.CarriedPassage {
+	return answer.CarriedPassage{
+		DroppedHeaders: sent.GetDroppedHeaders(), DomainHeaders: sent.GetDomainHeaders(),
+		Host: sent.GetHost(), Encrypted: sent.GetEncrypted(), HasCredentials: sent.GetHasCredentials(),
+	}
 }
 
 // cutFields reads names and values by turns, up to an empty name.
