@@ -33,7 +33,8 @@ func TestClusterHTTPSOnlyWithOwnCertificate(t *testing.T) {
 	putDomain(t, server, func(d *feedpb.Domain) { d.Origin, d.HttpsOnly = &feedpb.Origin{Url: origin}, true })
 	plain := newBrowser(t, server, "HTTP")
 	for method, status := range map[string]int{http.MethodGet: 301, http.MethodPut: 308} {
-		if got := plain.do(t, method, "/a?b", ""); got.status != status || got.location != "https://"+siteDomain+"/a?b" {
+		got := plain.do(t, method, "/a?b", "")
+		if got.status != status || got.location != "https://"+siteDomain+"/a?b" {
 			t.Errorf("%s: %d to %q", method, got.status, got.location)
 		}
 	}
@@ -49,7 +50,8 @@ func TestClusterWholeDomainLeadsToAnother(t *testing.T) {
 	const challenge = "/.well-known/acme-challenge/"
 	everyProtocolOfShortDomains(t, server, func(t *testing.T, b browser) {
 		for _, target := range []string{
-			"/", "/plain", "/a%2Fb?c=d&e", "//evil.example/", "/.env", "/robots.txt", "/favicon.ico", challenge + "over",
+			"/", "/plain", "/a%2Fb?c=d&e", "//evil.example/", "/.env", "/robots.txt", "/favicon.ico",
+			challenge + "over",
 		} {
 			if got := b.get(t, target); got.status != 301 || got.location != "https://new.example"+target {
 				t.Errorf("%s: %d to %q", target, got.status, got.location)
@@ -97,7 +99,8 @@ func TestClusterOwnErrorPage(t *testing.T) {
 func logOfVisits(t *testing.T, change func(*edge.Config)) (file string, lines []string) {
 	t.Helper()
 	file = filepath.Join(t.TempDir(), "access.log")
-	server := openInFront(t, openSite, startOrigin(t, brokenOrigin), change, func(c *edge.Config) { c.AccessLog = file })
+	logs := func(c *edge.Config) { c.AccessLog = file }
+	server := openInFront(t, openSite, startOrigin(t, brokenOrigin), change, logs)
 	awaitLines := func(count int) {
 		await.Until(t, "the visit is logged", func() bool {
 			text, _ := os.ReadFile(file)
