@@ -46,8 +46,9 @@ func TestTableIsImportedAgain(t *testing.T) {
 		want, _ := move.NewRedirect("shop.example", path.GetPath(), path.Page, false)
 		row, err := reader.Read()
 		got := row.Link
-		if err != nil || len(row.Lost) > 0 || got.Slug != want.Slug || got.URL != want.URL || got.Status != want.Status ||
-			got.Forward != want.Forward || got.IfMissing != want.IfMissing || got.ImportedClicks != 0 {
+		if err != nil || len(row.Lost) > 0 || got.Slug != want.Slug || got.URL != want.URL ||
+			got.Status != want.Status || got.Forward != want.Forward || got.IfMissing != want.IfMissing ||
+			got.ImportedClicks != 0 {
 			t.Errorf("%s is read as %+v, error %v", path.GetPath(), row, err)
 		}
 	}
