@@ -163,6 +163,7 @@ var fields = func() map[string]label {
 		"continues":          {"Earlier code for undoing", "上一次的撤回码"},
 		"addresses":          {"Old addresses", "旧地址"},
 		"redirects":          {"Redirects", "跳转"},
+		"reasons":            {"Reasons of suggestions", "建议的原因"},
 		"sure":               {"Sure suggestions", "有把握的建议"},
 		"refunded":           {"Refunded", "退款"},
 		"at":                 {"Time", "时间"},
