@@ -59,7 +59,7 @@ func (s *sorter) applyExceptions(c *candidate, within *patterns.Location) error 
 		if err != nil {
 			return err
 		}
-		pieces, isNarrowed, err := patterns.Except(c.rules[i:i+1], append(ofLocations, ofRows...), &s.budget)
+		pieces, isNarrowed, err := patterns.Except(c.rules[i], append(ofLocations, ofRows...), &s.budget)
 		if held, isHeld := errors.AsType[patterns.HeldBackError](err); isHeld && !held.IsCovered {
 			return err
 		}
@@ -101,12 +101,15 @@ func (s *sorter) noteSparing(c *candidate) {
 // isRule, these need rules too: until the origin has answered, an edge goes on as if their links were not there.
 func (s *sorter) meetSparing(c *candidate, isRule bool) {
 	last := &c.rules[len(c.rules)-1]
-	if last.IfMissing() || len(s.sparing[c.domain]) == 0 {
+	if last.IfMissing() || len(s.sparing[c.domain]) == 0 || isRule && s.setOf(c.domain).Len() >= patterns.MaxRules {
 		return
 	}
 	reach, isNamed := last.Reach(), s.reader.format == NetlifyRules || s.reader.format == NetlifyTOML
 	for _, earlier := range s.sparing[c.domain] {
-		if isNamed && (earlier.isInSet || !isRule) || !s.budget.MayOverlap(earlier.reach, reach) {
+		if isNamed && !isRule {
+			return
+		}
+		if isNamed && earlier.isInSet || !s.budget.MayOverlap(earlier.reach, reach) {
 			continue
 		}
 		if !isNamed { // Netlify, too, shows the page once a rule has matched.

@@ -439,3 +439,43 @@ func TestHeadersOfMovedPages(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedLinkTakesItsRuleAlong(t *testing.T) {
+	t.Parallel()
+	r, err := exchange.NewReader(strings.NewReader("/* https://example.org/:splat\n"), exchange.Options{
+		Name: "_redirects", Domain: shop, Filters: &compiler{t: t},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := r.Read(); err != nil || len(r.RuleSets()) != 1 {
+		t.Fatalf("%d rule sets, %v", len(r.RuleSets()), err)
+	}
+	if r.Withdraw(map[uint64]bool{1: true}); len(r.RuleSets()) != 0 {
+		t.Errorf("left behind:\n%s", r.RuleSets()[0].Source)
+	}
+}
+
+// olderFleet cannot merge slashes.
+type olderFleet struct{ compiler }
+
+func (f *olderFleet) Admit(set exchange.RuleSet) ([]exchange.Mistake, error) {
+	if strings.Contains(string(set.Source), "merge_slashes") {
+		return nil, exchange.TooNewError{Reason: errors.New("these edges are too old")}
+	}
+	return f.compiler.Admit(set)
+}
+
+func TestOlderEdgesGetRulesThatKeepSlashes(t *testing.T) {
+	t.Parallel()
+	r, err := exchange.NewReader(strings.NewReader(`RewriteRule ^a/(\d) /b/$1 [R]`), exchange.Options{
+		Domain: shop, Filters: &olderFleet{compiler{t: t}}, IsSite: func(link.Domain) bool { return true },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row, err := r.Read()
+	if notes := strings.Join(r.Understood(), "\n"); err != nil || !row.IsRule || !strings.Contains(notes, "are upgraded") {
+		t.Errorf("%s, %v, with the notes:\n%s", said(row), err, notes)
+	}
+}

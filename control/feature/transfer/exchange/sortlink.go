@@ -47,11 +47,11 @@ func (s *sorter) hasSamePaths(c *candidate) bool {
 	if l.Slug == "*" || !l.Slug.IsPrefix() && !l.Forward.Path {
 		return true
 	}
-	path := pathOf(l)
-	if rule.MatchesPath("/elsewhere" + path + "/") {
+	path, matches := pathOf(l), rule.PathMatcher()
+	if matches("/elsewhere" + path + "/") {
 		return false
 	}
-	return !s.reader.isSite(c.domain) || rule.MatchesPath(path) && rule.MatchesPath(path+"/") && !rule.MatchesPath(path+"x")
+	return !s.reader.isSite(c.domain) || matches(path) && matches(path+"/") && !matches(path+"x")
 }
 
 // preferRule makes a rule of what could be a link, if it can. earlier is the row of a rule that it may overlap, or 0.
@@ -78,7 +78,7 @@ func (s *sorter) addBesideLink(c *candidate) {
 		s.besideLinks[c.row.Number] = true
 	case errors.Is(err, patterns.ErrLoop):
 		c.err = err
-	case c.rules[0].MatchesPath("/"):
+	case c.rules[0].PathMatcher()("/"):
 		c.lose(notForRoot)
 	}
 }

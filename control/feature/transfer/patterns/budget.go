@@ -25,9 +25,18 @@ var errOverBudget = errors.New("comes after more regular expressions than one im
 type Budget struct {
 	spent    int // steps of programs
 	compared int // steps of comparing them
-	rivals   int // pairs of locations
+	pairs    int // of rules or locations that have been compared
 	compiled map[string]*regexp.Regexp
 	programs map[string]*syntax.Prog
+}
+
+// maxPairs is how many pairs of rules or locations are compared for one file.
+const maxPairs = 50_000_000
+
+// pair charges some pairs, and reports whether the budget has them.
+func (b *Budget) pair(count int) bool {
+	b.pairs += count
+	return b.pairs <= maxPairs
 }
 
 // compile is the package's compile for an expression that is kept.

@@ -71,36 +71,44 @@ func (e HeldBackError) Error() string {
 		"write the rule by hand", e.Row)
 }
 
-// Except returns some alternative rules without what exceptions keep from them, and reports whether they have other
-// tests now. The error is a HeldBackError.
-func Except(rules []Rule, exceptions []*Exception, budget *Budget) (left []Rule, isNarrowed bool, err error) {
+// Except returns a rule without what exceptions keep from it, as alternatives, and reports whether it has other tests
+// now. An exception that leaves nothing of it, or cannot be kept, gives a HeldBackError.
+func Except(rule Rule, exceptions []*Exception, budget *Budget) (left []Rule, isNarrowed bool, err error) {
 	if len(exceptions) == 0 {
-		return rules, false, nil
+		return []Rule{rule}, false, nil
 	}
-	reaches := reachesOf(rules)
+	reaches := []Reach{rule.Reach()}
 	for _, e := range exceptions {
-		var next []Reach
-		for _, reach := range reaches {
-			if !e.concerns(reach, budget) {
-				next = append(next, reach)
-				continue
-			}
-			pieces, err := e.narrow(reach, budget)
-			if err != nil {
-				return nil, false, err
-			}
-			isNarrowed = isNarrowed || len(pieces) != 1 || len(pieces[0].tests) != len(reach.rule.tests)
-			next = append(next, reachesOf(pieces)...)
+		if !budget.pair(1) {
+			return nil, false, errOverBudget
 		}
-		if len(next) == 0 || len(next) > maxAlternatives {
-			return nil, false, HeldBackError{Row: e.Row, IsCovered: len(next) == 0}
+		if reaches, err = e.narrowAll(reaches, budget); err != nil {
+			return nil, false, err
 		}
-		reaches = next
 	}
 	for _, reach := range reaches {
 		left = append(left, *reach.rule)
 	}
-	return left, isNarrowed, nil
+	return left, len(left) > 1 || len(left[0].tests) > len(rule.tests), nil
+}
+
+// narrowAll returns the alternatives that are left of some.
+func (e *Exception) narrowAll(reaches []Reach, budget *Budget) (left []Reach, err error) {
+	for _, reach := range reaches {
+		if !e.concerns(reach, budget) {
+			left = append(left, reach)
+			continue
+		}
+		pieces, err := e.narrow(reach, budget)
+		if err != nil {
+			return nil, err
+		}
+		left = append(left, reachesOf(pieces)...)
+	}
+	if len(left) == 0 || len(left) > maxAlternatives {
+		return nil, HeldBackError{Row: e.Row, IsCovered: len(left) == 0}
+	}
+	return left, nil
 }
 
 func reachesOf(rules []Rule) []Reach {

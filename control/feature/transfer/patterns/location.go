@@ -20,17 +20,23 @@ type Location struct {
 	answers, keeps bool
 	// allows says that deny all is not for everybody.
 	allows bool
-	// fallback is the name of the location for paths without a file.
-	fallback string
 
 	// all are the locations of a server, and serving those that do not answer every request; nil: not sought yet.
 	all, serving []*Location
-	placed       map[Place]*Exception
+	// callers has for the names of a server's locations those that fall back to them for paths without a file.
+	callers map[string][]*Location
+	placed  map[placing]*Exception
+}
+
+// placing is what a location depends on as an exception.
+type placing struct {
+	Place
+	isToRegex bool
 }
 
 // NewServer returns a server without locations.
 func NewServer() *Location {
-	server := &Location{}
+	server := &Location{callers: map[string][]*Location{}}
 	server.server = server
 	return server
 }
@@ -62,8 +68,8 @@ func (l *Location) Note(words []string, isDirect bool) {
 		l.answers = l.answers || !l.keeps
 	case words[0] == "allow" || words[0] == "satisfy":
 		l.allows = true
-	case words[0] == "try_files" && slices.Contains(words, "$uri") && strings.HasPrefix(last, "@"):
-		l.fallback = last
+	case words[0] == "try_files" && slices.Contains(words, "$uri") && strings.HasPrefix(last, "@") && !l.isNamed():
+		l.server.callers[last] = append(l.server.callers[last], l)
 	}
 }
 
@@ -125,33 +131,35 @@ func (r *Rule) Exceptions(place Place, budget *Budget) (exceptions []*Exception,
 	if own == nil || own == own.server || own.kind == "=" {
 		return nil, nil
 	}
-	if own.kind == "^~" {
-		budget.rivals += len(own.server.all)
-	}
-	if budget.rivals > maxRivals {
+	if own.kind == "^~" && !budget.pair(len(own.server.all)) {
 		return nil, errOverBudget
 	}
 	for _, rival := range own.rivals() {
-		budget.rivals++
+		if !budget.pair(1) {
+			return nil, errOverBudget
+		}
 		if !rival.isNamed() && rival.isPreferredTo(own) {
-			exceptions = append(exceptions, rival.exceptionTo(own, place))
+			exceptions = append(exceptions, rival.exceptionTo(own, place, budget))
 		}
 	}
 	return exceptions, nil
 }
 
-// maxRivals is how many pairs of locations are compared for one file.
-const maxRivals = 50_000_000
-
 // exceptionTo returns the location as an exception to another.
-func (l *Location) exceptionTo(other *Location, place Place) *Exception {
-	if l.kind == "^~" && other.isRegex() {
-		return l.exception(place, l.longerPrefixes())
+func (l *Location) exceptionTo(other *Location, place Place, budget *Budget) *Exception {
+	key := placing{place, l.kind == "^~" && other.isRegex()}
+	if known := l.placed[key]; known != nil {
+		return known
 	}
-	if l.placed[place] == nil {
-		l.placed = map[Place]*Exception{place: l.exception(place, nil)}
+	var without []*Location
+	if key.isToRegex && budget.pair(len(l.server.all)) {
+		without = l.longerPrefixes()
 	}
-	return l.placed[place]
+	if l.placed == nil {
+		l.placed = map[placing]*Exception{}
+	}
+	l.placed[key] = l.exception(place, without)
+	return l.placed[key]
 }
 
 // longerPrefixes returns the plain locations below this one. Where one of them matches, regular expressions are tried.

@@ -37,19 +37,17 @@ func Nginx(within *Location, blocks [][]string, words []string) (rules []Rule, e
 		rule, err := within.rule(blocks, words)
 		return []Rule{rule}, err
 	}
-	for _, caller := range within.rivals() {
-		if caller.fallback != within.text || caller.isNamed() || len(rules) > maxAlternatives {
-			continue
-		}
+	callers := within.server.callers[within.text]
+	if len(callers) == 0 || len(callers) > maxAlternatives {
+		return nil, ErrNotRedirect
+	}
+	for _, caller := range callers {
 		rule, err := caller.rule(append(caller.blocks(), blocks[1:]...), words)
 		if err != nil {
 			return nil, err
 		}
 		rule.Rank, rule.files = Rank{stage: afterLocation}, noFile
 		rules = append(rules, rule)
-	}
-	if len(rules) == 0 || len(rules) > maxAlternatives {
-		return nil, ErrNotRedirect
 	}
 	return rules, nil
 }

@@ -36,6 +36,9 @@ func (r *Rule) Reach() Reach {
 
 // MayOverlap reports whether some path may be one that two rules both apply to.
 func (b *Budget) MayOverlap(one, other Reach) bool {
+	if !b.pair(1) {
+		return true
+	}
 	if !strings.HasPrefix(one.beginning, other.beginning) && !strings.HasPrefix(other.beginning, one.beginning) {
 		return false
 	}

@@ -226,13 +226,16 @@ func (r *Rule) LeadsToPath() bool { return strings.HasPrefix(r.to, "/") }
 // Site returns the scheme and host of the destination, or "" if it is a path.
 func (r *Rule) Site() string { return origin.FindString(r.to) }
 
-// MatchesPath reports whether the tests of the path hold for a decoded one.
-func (r *Rule) MatchesPath(decoded string) bool {
-	return !slices.ContainsFunc(r.tests, func(t test) bool { return t.subject == path && !t.holdsFor(decoded) })
+// PathMatcher returns a function that reports whether the tests of the path hold for a decoded one.
+func (r *Rule) PathMatcher() func(decoded string) bool {
+	var budget Budget // It keeps the compiled expressions.
+	return func(decoded string) bool {
+		return !slices.ContainsFunc(r.tests, func(t test) bool { return t.subject == path && !t.holdsFor(decoded, &budget) })
+	}
 }
 
-func (t test) holdsFor(text string) bool {
-	expression, err := compile(t.expression)
+func (t test) holdsFor(text string, budget *Budget) bool {
+	expression, err := budget.compile(t.expression)
 	return err == nil && expression.MatchString(text) != t.isNegated
 }
 
@@ -245,6 +248,6 @@ func (r *Rule) LeadsToItself() (address Exact, does bool) {
 		return address, false
 	}
 	address.Path = decoded
-	failsForQuery := func(t test) bool { return t.subject == query && !t.holdsFor(address.Query) }
-	return address, r.MatchesPath(decoded) && !slices.ContainsFunc(r.tests, failsForQuery)
+	failsForQuery := func(t test) bool { return t.subject == query && !t.holdsFor(address.Query, &Budget{}) }
+	return address, r.PathMatcher()(decoded) && !slices.ContainsFunc(r.tests, failsForQuery)
 }
