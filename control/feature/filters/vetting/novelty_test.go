@@ -52,3 +52,18 @@ func TestOldEdgesKeepAskedFactsOut(t *testing.T) {
 		}
 	}
 }
+
+func TestOldEdgesKeepRulesForSitesOut(t *testing.T) {
+	t.Parallel()
+	for field, rest := range map[string]string{
+		"if_missing": "deny\n    if_missing: true", "merge_slashes": "deny\nmerge_slashes: true",
+	} {
+		admitter := newAdmitter(t)
+		candidate := admit(t, admitter, ruleSet(`visit.path.decoded() == "/a"`, rest))
+		admitter.Backend = fleet{admitter.Backend, []feed.Edge{{ID: "old", Level: feed.LevelPools - 1}}}
+		err := admitter.CheckEdgesRun(candidate)
+		if err == nil || !strings.Contains(err.Error(), "too old for "+field+": old;") {
+			t.Errorf("%s: %v", field, err)
+		}
+	}
+}

@@ -86,13 +86,18 @@ type sparingRow struct {
 	isInSet bool
 }
 
+// noteSparing keeps those of a candidate's rules that apply only where the origin has no page.
 func (s *sorter) noteSparing(c *candidate) {
-	noted := &sparingRow{sorting: c.sorting, row: c.row.Number, rule: c.rules[0]}
-	noted.reach, noted.isInSet = noted.rule.Reach(), slices.Contains(s.byRow[c.row.Number], c.sorting)
-	s.sparing[c.domain] = append(s.sparing[c.domain], noted)
-	for _, remark := range noted.rule.Remarks {
-		if !noted.isInSet && c.redirect == nil && remark == patterns.SparesAllPages {
-			c.lose(remark)
+	isInSet := slices.Contains(s.byRow[c.row.Number], c.sorting)
+	for _, rule := range c.rules {
+		if !rule.IfMissing() {
+			continue
+		}
+		noted := &sparingRow{sorting: c.sorting, row: c.row.Number, rule: rule, isInSet: isInSet}
+		noted.reach = noted.rule.Reach()
+		s.sparing[c.domain] = append(s.sparing[c.domain], noted)
+		if c.redirect == nil && slices.Contains(rule.Remarks, patterns.SparesAllPages) {
+			c.lose(patterns.SparesAllPages)
 		}
 	}
 }
@@ -100,11 +105,19 @@ func (s *sorter) noteSparing(c *candidate) {
 // meetSparing prepares for a redirect that applies whatever the origin has, after some that ask the origin first. If it
 // isRule, these need rules too: until the origin has answered, an edge goes on as if their links were not there.
 func (s *sorter) meetSparing(c *candidate, isRule bool) {
-	last := &c.rules[len(c.rules)-1]
-	if last.IfMissing() || len(s.sparing[c.domain]) == 0 || isRule && s.setOf(c.domain).Len() >= patterns.MaxRules {
+	if len(s.sparing[c.domain]) == 0 || isRule && s.setOf(c.domain).Len() >= patterns.MaxRules {
 		return
 	}
-	reach, isNamed := last.Reach(), s.reader.format == NetlifyRules || s.reader.format == NetlifyTOML
+	for i := range c.rules {
+		if !c.rules[i].IfMissing() {
+			s.meetSparingAt(c, c.rules[i].Reach(), isRule)
+		}
+	}
+}
+
+func (s *sorter) meetSparingAt(c *candidate, reach patterns.Reach, isRule bool) {
+	// Netlify, too, shows the page once a rule has matched, so there is no difference to name.
+	isNamed := s.reader.format == NetlifyRules || s.reader.format == NetlifyTOML
 	for _, earlier := range s.sparing[c.domain] {
 		if isNamed && !isRule {
 			return
@@ -112,7 +125,7 @@ func (s *sorter) meetSparing(c *candidate, isRule bool) {
 		if isNamed && earlier.isInSet || !s.budget.MayOverlap(earlier.reach, reach) {
 			continue
 		}
-		if !isNamed { // Netlify, too, shows the page once a rule has matched.
+		if !isNamed {
 			c.lose(fmt.Sprintf("does not apply to pages of the origin that row %d matches, too", earlier.row))
 			isNamed = true
 		}

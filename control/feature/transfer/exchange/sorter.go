@@ -206,7 +206,7 @@ func (s *sorter) sortPlaced(c *candidate, within *patterns.Location) {
 	default:
 		s.sortPattern(c)
 	}
-	if c.err == nil && c.ifMissing {
+	if c.err == nil {
 		s.noteSparing(c)
 	}
 }

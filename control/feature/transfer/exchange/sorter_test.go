@@ -306,6 +306,8 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 		{"nginx.conf", "location /a { allow 10.0.0.1; deny all; }", "no link; refuses visitors"},
 		{"_redirects", "/app/* /app/index.html 200\n/app/old /new", "never applied: row 1"},
 		{"nginx.conf", "rewrite ^/a(/.*)?$ /x permanent;\nlocation = /a/b { return 301 /y; }", "never applied: row 1"},
+		{".htaccess", "RewriteCond %{SCRIPT_FILENAME} -f\nRewriteRule a$ - [L]\nRewriteCond %{SCRIPT_FILENAME} -f\n" +
+			"RewriteRule b$ - [L]\nRewriteRule ^c - [G]\nRedirectMatch ^/c.*b$ /d", "pages of the origin that row 5 matches"},
 		{"_redirects", "/* /lost 301!", "leads to the address that it is for"},
 		{"t.csv", "source,target,regex,code,type,hits,title,status\n^/a(.*),/b,1,301,url,0,,disabled", "is a regular expr"},
 		{"nginx.conf", "server { listen 80; return 301 https://$host$request_uri; }", "no link; is for visits without HTTPS"},
