@@ -2,6 +2,7 @@ package answer
 
 import (
 	"bytes"
+	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
@@ -25,7 +26,7 @@ func (v *visit) readKey() flow {
 	case methodPost:
 		v.post = true
 	default:
-		if string(request.Method) == methodConnect || !v.takesAnyMethod() {
+		if !isPassable(request.Method) || !v.takesAnyMethod() {
 			return v.refuseMethod()
 		}
 		v.post = true
@@ -54,6 +55,13 @@ func (v *visit) readKey() flow {
 		return v.redirectForGood("https://"+string(host)+v.httpsPort(), outcomeToHTTPS)
 	}
 	return v.readTarget()
+}
+
+// isPassable reports whether an origin may get a method. It must be a token (RFC 9110, 5.6.2), which HTTP/2 does not
+// ensure: after a space, the origin would read a target that no rule has seen.
+func isPassable(method []byte) bool {
+	isOdd := func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`"(),/:;<=>?@[\]{}`, r) }
+	return len(method) > 0 && string(method) != methodConnect && !bytes.ContainsFunc(method, isOdd)
 }
 
 // readTarget reads slug and query of a request whose domain is known, and answers the paths that name no link.
