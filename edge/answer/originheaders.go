@@ -65,7 +65,7 @@ func (r *Response) addFieldsTo(status int, headers OriginHeaders) {
 		return
 	}
 	required := headers.restraints()
-	if r.Passage.hasCredentials || headers[fieldSetCookie] != nil {
+	if r.Passage.hasCredentials || headers[fieldSetCookie] != nil || r.Field(fieldSetCookie) != nil {
 		required |= notShared
 	}
 	for _, field := range r.Fields {

@@ -39,6 +39,7 @@ func TestOriginHeadersAreAdapted(t *testing.T) {
 		"a private page":    {public, "", 200, private, private},
 		"a page with proof": {public, "", 200, "Cache-Control: no-cache", "Cache-Control: no-cache"},
 		"a cookie":          {public, "", 200, "Set-Cookie: a=1", "Set-Cookie: a=1"},
+		"an added cookie":   {public + "|Set-Cookie: a=1", "", 200, "", "Set-Cookie: a=1"},
 		"credentials":       {public, "Authorization", 200, "", ""},
 		"another cache":     {"Cdn-Cache-Control: max-age=9", "", 200, private, private},
 		"a stricter domain": {never, "", 200, private, never},
