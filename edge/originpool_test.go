@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/pem"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -85,6 +86,16 @@ func (c *crossedConn) Write(p []byte) (int, error) {
 	return c.TCPConn.Write(p)
 }
 
+func dialCrossed(beforeWrite func()) func(ctx context.Context, network, address string) (net.Conn, error) {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return &crossedConn{conn.(*net.TCPConn), beforeWrite}, nil
+	}
+}
+
 // A POST on a kept connection is sent again only if the origin had closed that before it arrived.
 func TestClusterOriginGetsAPostOnce(t *testing.T) {
 	var kept atomic.Pointer[net.Conn]
@@ -111,14 +122,7 @@ func TestClusterOriginGetsAPostOnce(t *testing.T) {
 			_ = (*kept.Load()).Close()
 		}
 	}
-	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
-		if err != nil {
-			return nil, err
-		}
-		return &crossedConn{conn.(*net.TCPConn), cross}, nil
-	}
-	b := newBrowser(t, openInFront(t, withOrigins(site.Config{Dial: dial}), url), "HTTP")
+	b := newBrowser(t, openInFront(t, withOrigins(site.Config{Dial: dialCrossed(cross)}), url), "HTTP")
 	for path, want := range map[string]int{"/cart": 200, "/read": 502, "/half-read": 502, "/reset": 502} {
 		for _, body := range []string{"", "a=1", strings.Repeat("a", 20_000)} {
 			b.get(t, "/cart").want(t, "a page", http.StatusOK, "")
@@ -128,6 +132,35 @@ func TestClusterOriginGetsAPostOnce(t *testing.T) {
 				t.Errorf("%s with %d bytes: the origin got it %d times", path, len(body), got)
 			}
 		}
+	}
+}
+
+// The body is still on its way from the visitor when the edge sees the connection end.
+func TestClusterCrossedPostWaitsForItsBody(t *testing.T) {
+	var kept atomic.Pointer[net.Conn]
+	var crosses atomic.Bool
+	url := startScripted(t, func(conn net.Conn, request *http.Request) bool {
+		kept.Store(&conn)
+		body, _ := io.ReadAll(request.Body)
+		return write(conn, fmt.Sprintf("%sContent-Length: %d\r\n\r\n%s", headOK, len(body), body))
+	})
+	rest, upload := io.Pipe()
+	server := openInFront(t, withOrigins(site.Config{Dial: dialCrossed(func() {
+		if crosses.Swap(false) {
+			_ = (*kept.Load()).Close()
+			time.AfterFunc(150*time.Millisecond, func() {
+				_, _ = io.WriteString(upload, "1")
+				_ = upload.Close()
+			})
+		}
+	})}), url)
+	b := newBrowser(t, server, "HTTP2")
+	b.get(t, "/cart").want(t, "a page", http.StatusOK, "")
+	crosses.Store(true)
+	request := b.request(t, "POST", "/cart", rest)
+	request.ContentLength = 1
+	if got := b.begin(t, request).whole(t); got.status != http.StatusOK || got.body != "1" {
+		t.Errorf("status %d, %.100q", got.status, got.body)
 	}
 }
 

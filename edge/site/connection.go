@@ -10,6 +10,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -35,8 +36,10 @@ type connection struct {
 	heads      *bytes.Buffer // what has arrived while the head of the answer is awaited; nil afterwards
 	hasWritten atomic.Bool
 	isBroken   atomic.Bool           // writing has failed
-	wasReset   atomic.Bool           // it has failed by a reset that came before the server's end
 	cause      atomic.Pointer[error] // why the edge has closed it; nil: it has not, or not for a failure
+
+	writing  sync.Mutex // is held during a write
+	wasReset bool       // one has failed by a reset that came before the server's end
 }
 
 func newConnection(conn net.Conn) *connection {
@@ -64,12 +67,14 @@ func (c *connection) Read(p []byte) (int, error) {
 
 // Write implements io.Writer.
 func (c *connection) Write(p []byte) (int, error) {
+	c.writing.Lock()
+	defer c.writing.Unlock()
 	hadWritten := c.hasWritten.Swap(true) // another goroutine may ask meanwhile
 	n, err := c.conn.Write(p)
 	if err != nil {
 		c.hasWritten.Store(hadWritten || n > 0)
 		c.isBroken.Store(true)
-		c.wasReset.CompareAndSwap(false, errors.Is(err, syscall.ECONNRESET))
+		c.wasReset = c.wasReset || errors.Is(err, syscall.ECONNRESET)
 	}
 	return n, err
 }

@@ -31,14 +31,25 @@ func (x *exchange) hasCrossed(failure error) bool {
 		return false
 	}
 	// After a reset without an end, the server may have read some. Only the first call on the socket learns of it.
-	if isOver, _ := x.awaitSending(); !isOver || c.wasReset.Load() {
-		return false
-	}
-	for began := time.Now(); time.Since(began) < resetTimeout; time.Sleep(resetPoll) {
+	return c.awaitRefusal(x.acknowledged) && !c.hasWriteMetReset()
+}
+
+// awaitRefusal reports whether the server resets the connection without acknowledging more than some bytes.
+func (c *connection) awaitRefusal(acknowledged uint64) bool {
+	for range resetTimeout / resetPoll {
 		known := c.delivery()
-		if known.acknowledged != x.acknowledged || known.isReset {
-			return known.acknowledged == x.acknowledged
+		if known.acknowledged != acknowledged || known.isReset {
+			return known.acknowledged == acknowledged
 		}
+		time.Sleep(resetPoll)
 	}
 	return false
+}
+
+// hasWriteMetReset reports whether writing has failed by a reset that came before the server's end. It waits for a
+// write that has begun, so the connection must be reset already.
+func (c *connection) hasWriteMetReset() bool {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	return c.wasReset
 }

@@ -204,23 +204,16 @@ func (x *exchange) release(isComplete bool) {
 	x.idle.put(c)
 }
 
-// isWhollySent reports whether all of the request has been sent.
+// isWhollySent reports whether all of the request has been sent. It waits a little for a body that is being sent.
 func (x *exchange) isWhollySent() bool {
-	isOver, err := x.awaitSending()
-	return isOver && err == nil && !x.connection.isBroken.Load()
-}
-
-// awaitSending waits a little until the body, if there is one, is no longer being sent, and returns how that has ended.
-// It may be called once.
-func (x *exchange) awaitSending() (isOver bool, err error) {
 	if x.sent == nil {
-		return true, nil
+		return !x.connection.isBroken.Load()
 	}
 	select {
 	case err := <-x.sent:
-		return true, err
+		return err == nil && !x.connection.isBroken.Load()
 	case <-time.After(sentTimeout):
-		return false, nil
+		return false
 	}
 }
 
