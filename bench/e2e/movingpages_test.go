@@ -18,7 +18,9 @@ var movedFiles = flag.Int("moved-files", 10, "how many files TestClusterMovedPag
 
 // The generated files have few words, so that their rules meet each other and the living pages.
 var (
-	folders     = []string{"/shop", "/shop/cart", "/shop/cart/old", "/blog", "/blog/sale", "/img", "/events", "/.hidden"}
+	folders = []string{
+		"/shop", "/shop/cart", "/shop/cart/old", "/blog", "/blog/sale", "/img", "/events", "/.hidden",
+	}
 	leaves      = []string{"", "/", "s", "/tea", "/12", "/a.html", "/b.html", "/a.php", "/b.php", "/logo.png", "/ginger"}
 	livingPages = []string{
 		frontPage, "/shop/a.html", "/shop/cart/a.php", "/shop/cart/tea", "/blog/a.php", "/blog/sale/a.html", "/blog/12",
@@ -218,7 +220,8 @@ func (r ruleMaker) nginxAmongPages(to string, number int) (text, place string) {
 	redirect := "return 301 " + to + all + ";"
 	fallback := fmt.Sprintf("try_files $uri @old%d; } location @old%[1]d { return 301 %s/;", number, to)
 	return "location " + head + " { " + r.of(
-		redirect, redirect, redirect, redirect, servesFiles, servesFiles, "return 200;", "deny all;", "return 410;", fallback,
+		redirect, redirect, redirect, redirect, servesFiles, servesFiles,
+		"return 200;", "deny all;", "return 410;", fallback,
 		"if (!-f $request_filename) { "+redirect+" } "+servesFiles,
 		"if ($args ~ keep) { return 200; } return 301 "+to+"/;",
 		"if ($remote_addr = 127.0.0.1) { return 200; } return 301 "+to+"/;",

@@ -30,7 +30,8 @@ func TestRulesWaitForTheOrigin(t *testing.T) {
 	s.wantStatuses(t, map[string]int{"GET /guide/a": 301, "GET /gone": 410})
 
 	s.frontOrigin(t, func(*feedpb.Domain) {})
-	for target, want := range map[string]string{"/guide/a": "/manual/a", "//guide/%2Fa//b": "/manual/a/b", "/gone": ""} {
+	locations := map[string]string{"/guide/a": "/manual/a", "//guide/%2Fa//b": "/manual/a/b", "/gone": ""}
+	for target, want := range locations {
 		first := s.get(target)
 		if !first.Passage.IfMissing || first.Field("X-Moved") != nil {
 			t.Errorf("%s does not ask the origin first:\n%s", target, shown(first))

@@ -21,7 +21,8 @@ rules:
 	module, err := rules.Compile(set, shippedPlatforms{})
 	check(t, err)
 	s := newSite(t)
-	check(t, s.filters.Install(t.Context(), wasm.Plan{Named: []wasm.Binding{{Name: "moved", Module: module.Wasm, Own: true}}}))
+	plan := wasm.Plan{Named: []wasm.Binding{{Name: "moved", Module: module.Wasm, Own: true}}}
+	check(t, s.filters.Install(t.Context(), plan))
 	bind := func(robots string) {
 		s.frontOrigin(t, func(d *feedpb.Domain) {
 			d.Origin, d.RobotsTxt, d.Filters = nil, robots, []*feedpb.FilterBinding{{Name: "moved"}}

@@ -19,8 +19,10 @@ import (
 var (
 	setOrder   = []string{"name", "fail", "paths", "merge_slashes", "params", "rules", "tests"}
 	paramOrder = []string{"type", "default", "required", "secret", "doc"}
-	ruleOrder  = []string{"name", "when", "then", "limit", "by", "to", "status", "if_missing", "add", "headers", "reason", "page"}
-	caseOrder  = []string{
+	ruleOrder  = []string{
+		"name", "when", "then", "limit", "by", "to", "status", "if_missing", "add", "headers", "reason", "page",
+	}
+	caseOrder = []string{
 		"name",
 		"visit",
 		"link",

@@ -39,7 +39,8 @@ func awaitForecast(ctx context.Context, pending *forecast.Pending) *forecast.For
 // assessVersion assesses the operation that puts a version in force. If it can decide the visits of only one domain,
 // that is given.
 func (s *Service) assessVersion(
-	ctx context.Context, check *GuardCheck, candidate *vetting.Candidate, only link.Domain, operation *statepb.Operation,
+	ctx context.Context, check *GuardCheck, candidate *vetting.Candidate,
+	only link.Domain, operation *statepb.Operation,
 ) error {
 	var known []guard.Finding
 	halted, err := s.Guard.Assessor.HaltReason(ctx, candidate)

@@ -404,7 +404,9 @@ func TestManyWordsInAPattern(t *testing.T) {
 	if err != nil || len(moved.sets) != 1 {
 		t.Fatalf("%v: %s", err, said(moved.rows[0]))
 	}
-	got := moved.answers([]string{"/docs/de/" + words[299] + ".html", "/keep/" + words[0], "/keep/" + words[299], "/keep/a"})
+	got := moved.answers([]string{
+		"/docs/de/" + words[299] + ".html", "/keep/" + words[0], "/keep/" + words[299], "/keep/a",
+	})
 	if want := []string{"301 /tea/" + words[299] + "/de", "", "", "301 /lost"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -425,7 +427,8 @@ func TestLinkThatAsksTheOriginComesBeforeALaterRule(t *testing.T) {
 	if err != nil || !moved.rows[0].Link.IfMissing {
 		t.Fatalf("%v: %s", err, said(moved.rows[0]))
 	}
-	if got := moved.answers([]string{"/a/b", "/a/c"}); !slices.Equal(got, []string{"301 /first if missing", "301 /second"}) {
+	got := moved.answers([]string{"/a/b", "/a/c"})
+	if !slices.Equal(got, []string{"301 /first if missing", "301 /second"}) {
 		t.Errorf("the rules answer %q", got)
 	}
 }
@@ -477,7 +480,8 @@ func TestOlderEdgesGetRulesThatKeepSlashes(t *testing.T) {
 		t.Fatal(err)
 	}
 	row, err := r.Read()
-	if notes := strings.Join(r.Understood(), "\n"); err != nil || !row.IsRule || !strings.Contains(notes, "are upgraded") {
+	notes := strings.Join(r.Understood(), "\n")
+	if err != nil || !row.IsRule || !strings.Contains(notes, "are upgraded") {
 		t.Errorf("%s, %v, with the notes:\n%s", said(row), err, notes)
 	}
 }

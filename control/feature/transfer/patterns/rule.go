@@ -230,7 +230,8 @@ func (r *Rule) Site() string { return origin.FindString(r.to) }
 func (r *Rule) PathMatcher() func(decoded string) bool {
 	var budget Budget // It keeps the compiled expressions.
 	return func(decoded string) bool {
-		return !slices.ContainsFunc(r.tests, func(t test) bool { return t.subject == path && !t.holdsFor(decoded, &budget) })
+		fails := func(t test) bool { return t.subject == path && !t.holdsFor(decoded, &budget) }
+		return !slices.ContainsFunc(r.tests, fails)
 	}
 }
 
