@@ -44,13 +44,25 @@ func TestClusterMovedPages(t *testing.T) {
 			http.NotFound(w, r)
 		}
 	}))
-	defer origin.Close()
-	seed := movingSeed(t)
-	maker := ruleMaker{rand.New(rand.NewPCG(seed, 1))}
+	t.Cleanup(origin.Close)
+	maker := ruleMaker{rand.New(rand.NewPCG(movingSeed(t), 1))}
 	var sites []oldSite
 	for n := range *movedFiles {
 		sites = append(sites, maker.siteWithPages(n, origin.URL))
 	}
+	for some := range slices.Chunk(sites, sitesPerCluster) {
+		t.Run(some[0].host, func(t *testing.T) {
+			t.Parallel()
+			compareSitesWithPages(t, some)
+		})
+	}
+}
+
+// sitesPerCluster keeps their rule sets within the filters that a cluster may have in force.
+const sitesPerCluster = 50
+
+func compareSitesWithPages(t *testing.T, sites []oldSite) {
+	t.Helper()
 	c := newClusterOf(t, plainProgram, "--private-origins", "127.0.0.0/8")
 	servers := map[string]string{"rewrite.htaccess": startApache(t, sites), "nginx.conf": startNginx(t, sites)}
 	var tally movedTally
@@ -58,7 +70,7 @@ func TestClusterMovedPages(t *testing.T) {
 		tally.comparePages(t, site, c.moveIn(site), connect(t, servers[site.apply]), connect(t, "http://"+c.edge))
 	}
 	summary := fmt.Sprintf("seed %d: %d files, %d rules, of which %d are refused; %d answers, of which %d differ at named rows",
-		seed, len(sites), tally.rules, tally.refused, tally.asked, tally.named)
+		movingSeed(t), len(sites), tally.rules, tally.refused, tally.asked, tally.named)
 	if 4*tally.refused > tally.rules || 10*tally.named > tally.asked {
 		t.Error(summary)
 	}
