@@ -117,6 +117,7 @@ func TestClusterBothWays(t *testing.T) {
 			var fields map[string]any
 			check(t, json.Unmarshal([]byte(line), &fields))
 			delete(fields, "time")
+			delete(fields, "seconds")
 			text, err := json.Marshal(fields)
 			check(t, err)
 			got.log = append(got.log, string(text))
