@@ -81,12 +81,16 @@ func TestClusterOwnErrorPage(t *testing.T) {
 	const page = "<h1>Back soon</h1>"
 	origin := startOrigin(t, brokenOrigin)
 	server := openInFront(t, openSite, origin)
-	putOrigin(t, server, &feedpb.Origin{Url: origin, ErrorPage: page})
+	putDomain(t, server, func(d *feedpb.Domain) {
+		d.Origin = &feedpb.Origin{Url: origin, ErrorPage: page}
+		d.Headers = []*feedpb.Header{{Name: "Expires", Value: "Thu, 31 Dec 2037 23:55:55 GMT"}}
+	})
 	everyProtocol(t, server, func(t *testing.T, b browser) {
 		got := b.get(t, "/broken")
 		policy := got.header.Get("Content-Security-Policy")
 		isSandboxed := strings.HasPrefix(policy, "sandbox") && !strings.Contains(policy, "allow-same-origin")
-		if got.status != 502 || got.body != page || !isSandboxed || got.header.Get("Cache-Control") != "no-store" {
+		isUncached := got.header.Get("Cache-Control") == "no-store" && got.header.Get("Expires") == ""
+		if got.status != 502 || got.body != page || !isSandboxed || !isUncached {
 			t.Errorf("%+v", got)
 		}
 	})

@@ -45,7 +45,7 @@ func (a *Answerer) ShowNotPassed(request *Request, response *Response, status in
 	}
 	response.Status = status
 	for _, header := range site.headers {
-		if !header.isForCaches && response.Field(header.name) == nil {
+		if !isForCaches(header.name) && response.Field(header.name) == nil {
 			response.add(header.name, header.value)
 		}
 	}
