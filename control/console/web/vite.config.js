@@ -18,8 +18,8 @@ function packageOf(module) {
 	return module.match(/.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1];
 }
 
-// The first page needs these helpers, and each is smaller than the headers of a response of its own.
-const helpers = /\/src\/.*\/(handover|clipboard|utm)\.ts$/;
+// The first page needs these helpers, and a response of their own would add much to their size.
+const helpers = /\/src\/.*\/(handover|clipboard|utm|address|shareText)\.ts$/;
 
 // The pages are embedded in the program, so that nothing else has to be installed.
 export default defineConfig({
@@ -31,7 +31,12 @@ export default defineConfig({
 		target: 'es2022',
 		assetsInlineLimit: 0, // the content security policy forbids inline scripts
 		modulePreload: { polyfill: false },
-		rollupOptions: { output: { manualChunks: (id) => (helpers.test(id) ? 'helpers' : undefined) } },
+		rollupOptions: {
+			output: {
+				manualChunks: (id) => (helpers.test(id) ? 'helpers' : undefined),
+				experimentalMinChunkSize: 1000, // bytes; smaller files are merged, for the same reason
+			},
+		},
 	},
 	server: {
 		// `npm run dev` shows changes immediately; it needs a running `suodi dev`.
