@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"suodi/control/lib/await"
@@ -27,6 +28,20 @@ func namedOrigin(t *testing.T, name string) (url string) {
 	t.Cleanup(origin.Close)
 	url = origin.URL
 	return url
+}
+
+// fragileOrigins hang up on every request, and count them.
+func fragileOrigins(t *testing.T, requests *atomic.Int64) (urls []string) {
+	t.Helper()
+	for range 5 {
+		origin := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+			requests.Add(1)
+			panic(http.ErrAbortHandler)
+		}))
+		t.Cleanup(origin.Close)
+		urls = append(urls, origin.URL)
+	}
+	return urls
 }
 
 // wantSite checks what the site of TestClusterWorkerPassesToPools answers, however many servers it has.
@@ -69,12 +84,14 @@ func TestClusterWorkerPassesToPools(t *testing.T) {
 		workers = append(workers, worker)
 	}
 
+	var crashes atomic.Int64
 	set(fields{"origins": []string{dead, shop}, "headers": headers, "origin_paths": []fields{
 		{"path": "/blog", "origins": []string{namedOrigin(t, "blog")}},
 		{"path": "/down", "origins": []string{dead}},
+		{"path": "/crash", "origins": fragileOrigins(t, &crashes)},
 	}})
-	blog := visitTo("/blog")
-	blog.host = siteDomain
+	blog, crash := visitTo("/blog"), visitTo("/crash")
+	blog.host, crash.host = siteDomain, siteDomain
 	for _, worker := range workers {
 		await.Until(t, "the worker has the pools", func() bool { return worker.ask(blog).body == "blog" })
 		worker.wantSite(map[string]string{
@@ -82,5 +99,9 @@ func TestClusterWorkerPassesToPools(t *testing.T) {
 			"/blogroll":  "200 shop, Cache-Control: max-age=60",
 			"/down":      "502 Back soon, Cache-Control: no-store",
 		})
+		status := worker.ask(crash).status
+		if got := crashes.Swap(0); status != http.StatusBadGateway || got != 3 {
+			t.Errorf("%s: status %d after %d servers have got the request", worker.address, status, got)
+		}
 	}
 }

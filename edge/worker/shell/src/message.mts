@@ -38,6 +38,9 @@ export interface Origin {
 /** The longest body that is handed on, in bytes: a password's form, or an order. */
 export const SHORT_BODY = 16 << 10;
 
+/** How many servers may get one request, which may be what makes them fail. */
+export const MAX_SENDS = 3;
+
 const IDEMPOTENT = ['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE'];
 const NEWLINE = 10;
 const ANSWER_LINES = 5;

@@ -2,7 +2,8 @@
 import http from 'node:http';
 import https from 'node:https';
 import { type Duplex, pipeline } from 'node:stream';
-import { type Answer, type Bytes, type Header, linesOf, mayRepeat, pairs, patienceOf, signsIn } from './message.mjs';
+import { type Answer, type Bytes, type Header, linesOf, mayRepeat, pairs, patienceOf } from './message.mjs';
+import { MAX_SENDS, signsIn } from './message.mjs';
 
 export class Impatience extends Error {}
 /** No connection was made, so the server has not seen the request. */
@@ -39,13 +40,14 @@ type Message = http.IncomingMessage;
 /** Returns the beginning of the first answer that a server has. The body is the request's, if that has been read. */
 export async function askOrigin(request: Message, answer: Answer, body?: Bytes): Promise<Message> {
 	const hasBody = Number(request.headers['content-length']) > 0 || 'transfer-encoding' in request.headers;
-	const isRepeatable = mayRepeat(request.method ?? '', hasBody && !body);
+	let sendsLeft = mayRepeat(request.method ?? '', hasBody && !body) ? MAX_SENDS : 1;
 	let failure: unknown;
 	for (const server of answer.origin.urls) {
 		try {
 			return await askServer(new URL(server), request, answer, hasBody ? body : new Uint8Array());
 		} catch (error) {
-			if (!(error instanceof Unreachable) && (!isRepeatable || error instanceof Impatience)) throw error;
+			if (!(error instanceof Unreachable)) sendsLeft--;
+			if (sendsLeft === 0 || error instanceof Impatience) throw error;
 			failure = error;
 		}
 	}

@@ -1,7 +1,7 @@
 // The entry for Cloudflare Workers and workerd.
 import { Edges } from './edges.mjs';
 import { type Answer, type Bytes, failure, linesOf, mayRepeat, mayReplace, pairs, patienceOf } from './message.mjs';
-import { SHORT_BODY, signsIn, type Visit } from './message.mjs';
+import { MAX_SENDS, SHORT_BODY, signsIn, type Visit } from './message.mjs';
 import { Shell } from './shell.mjs';
 import module from './suodi-edge.wasm';
 
@@ -79,7 +79,7 @@ function respond({ status, headers, body }: Answer): Response {
 async function pass(visit: WorkerVisit, answer: Answer): Promise<Response | number> {
 	// This fetch does not tell whether a request has been sent.
 	const isRepeatable = mayRepeat(visit.method, !visit.body && visit.request.body !== null);
-	for (const server of isRepeatable ? answer.origin.urls : answer.origin.urls.slice(0, 1)) {
+	for (const server of answer.origin.urls.slice(0, isRepeatable ? MAX_SENDS : 1)) {
 		const answered = await askServer(server, visit, answer);
 		if (answered === 502) continue;
 		if (answered === 504 || answered.status === 101) return answered;
