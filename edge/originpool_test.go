@@ -75,6 +75,29 @@ func TestClusterSignInStaysWithItsServer(t *testing.T) {
 	}
 }
 
+// lateConn returns from each write only after the answer has arrived, as on a busy machine.
+type lateConn struct{ *net.TCPConn }
+
+func (c lateConn) Write(p []byte) (int, error) {
+	defer time.Sleep(120 * time.Millisecond)
+	return c.TCPConn.Write(p)
+}
+
+func TestClusterSignInOutlastsALateSender(t *testing.T) {
+	t.Parallel()
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return lateConn{conn.(*net.TCPConn)}, nil
+	}
+	server := openInFront(t, withOrigins(site.Config{Dial: dial}), startOrigin(t, new(signingIn).serve))
+	mara := newBrowser(t, server, "HTTP")
+	mara.do(t, "POST", "/me", "a=1", "Authorization: NTLM hello").want(t, "the challenge", http.StatusUnauthorized, "")
+	mara.do(t, "POST", "/me", "a=1", "Authorization: NTLM mara").want(t, "her response", http.StatusOK, "")
+}
+
 // crossedConn calls a function before each write.
 type crossedConn struct {
 	*net.TCPConn

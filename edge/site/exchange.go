@@ -21,7 +21,8 @@ const (
 	// continueTimeout is how long a body waits for a server that was asked whether it wants it.
 	continueTimeout = time.Second
 	// sentTimeout is how long the end of an answer waits for that of its request, so that the connection can be kept.
-	sentTimeout = 50 * time.Millisecond
+	// A private one is worth more patience: its visitor's sign-in ends with it.
+	sentTimeout, privateSentTimeout = 50 * time.Millisecond, 2 * time.Second
 )
 
 var errBodyRefused = errors.New("the origin does not want the body")
@@ -35,6 +36,7 @@ type exchange struct {
 	connection *connection
 	idle       *idleList     // gets the connection afterwards; nil: it is closed
 	idleTime   time.Duration // for which it may then be kept at most
+	isPrivate  bool          // it is one visitor's
 	turns      chan struct{} // for closing it when the request ends early
 	// acknowledged is how many bytes the server had before this request; 0: it is not known. See hasCrossed.
 	acknowledged uint64
@@ -209,10 +211,14 @@ func (x *exchange) isWhollySent() bool {
 	if x.sent == nil {
 		return !x.connection.isBroken.Load()
 	}
+	timeout := sentTimeout
+	if x.isPrivate {
+		timeout = privateSentTimeout
+	}
 	select {
 	case err := <-x.sent:
 		return err == nil && !x.connection.isBroken.Load()
-	case <-time.After(sentTimeout):
+	case <-time.After(timeout):
 		return false
 	}
 }

@@ -47,7 +47,9 @@ func (t *trip) send(request *http.Request) (*http.Response, error) {
 
 // attempt sends a request to the current server.
 func (t *trip) attempt(request *http.Request) (*http.Response, setback) {
-	x := &exchange{idle: t.idleList(), idleTime: t.pool.origin.idleTime, turns: t.server.proxy.closing}
+	x := &exchange{
+		idle: t.idleList(), idleTime: t.pool.origin.idleTime, isPrivate: t.isPrivate, turns: t.server.proxy.closing,
+	}
 	if !t.needsFresh {
 		x.connection = x.idle.take()
 	}
