@@ -217,6 +217,8 @@ Redirect 301 /.well-known/old /new`, `
 /.well-known/old 301 /new`},
 	{"exceptions.conf", `server {
   location ^~ /shop/ { return 301 /store/; }
+  location /old/ { location ~ \.php$ { fastcgi_pass php; } }
+  location /old/er/ { root /srv; }
   location /shop/cart/ { proxy_pass http://carts; }
   location ~ \.php$ { return 301 /php; }
   location ^~ /app/ { try_files $uri @moved; }
@@ -226,6 +228,8 @@ Redirect 301 /.well-known/old /new`, `
 }`, `
 /shop/tea 301 /store/
 /shop/a.php 301 /store/
+/old/a.php
+/old/er/a.php 301 /php
 /shop/cart/pay
 /shop/cart/a.php 301 /php
 /app/a.php 301 /apps/a.php if missing
@@ -308,6 +312,7 @@ func TestWhatIsNotARuleIsALinkOrNamed(t *testing.T) {
 		{"nginx.conf", "rewrite ^/a(/.*)?$ /x permanent;\nlocation = /a/b { return 301 /y; }", "never applied: row 1"},
 		{".htaccess", "RewriteCond %{SCRIPT_FILENAME} -f\nRewriteRule a$ - [L]\nRewriteCond %{SCRIPT_FILENAME} -f\n" +
 			"RewriteRule b$ - [L]\nRewriteRule ^c - [G]\nRedirectMatch ^/c.*b$ /d", "pages of the origin that row 5 matches"},
+		{"nginx.conf", "location ^~ /a/ { return 301 /x; }\nlocation ~ ^/a/?$ { return 301 /y; }", "matches what row 1 does"},
 		{"_redirects", "/* /lost 301!", "leads to the address that it is for"},
 		{"t.csv", "source,target,regex,code,type,hits,title,status\n^/a(.*),/b,1,301,url,0,,disabled", "is a regular expr"},
 		{"nginx.conf", "server { listen 80; return 301 https://$host$request_uri; }", "no link; is for visits without HTTPS"},

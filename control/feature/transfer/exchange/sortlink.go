@@ -101,6 +101,11 @@ func (s *sorter) noteAddress(c *candidate, exact patterns.Exact) {
 	if earlier := s.setOf(c.domain).Answering(exact); earlier != 0 {
 		c.lose(overtakes(earlier))
 	}
+	if slashed := (patterns.Exact{Path: exact.Path + "/", Query: exact.Query}); exact.AnySlash {
+		if earlier := s.setOf(c.domain).Answering(slashed); earlier != 0 {
+			c.lose(overtakes(earlier))
+		}
+	}
 	s.linked[link.Key{Domain: c.domain, Slug: link.Slug(exact.Path)}] = true
 	s.found.hasBareDot = s.found.hasBareDot || exact.HasBareDot
 	s.found.hasQueries = s.found.hasQueries || exact.Query != ""

@@ -147,13 +147,18 @@ func (r *Rule) Exceptions(place Place, budget *Budget) (exceptions []*Exception,
 
 // exceptionTo returns the location as an exception to another.
 func (l *Location) exceptionTo(other *Location, place Place, budget *Budget) *Exception {
-	key := placing{place, l.kind == "^~" && other.isRegex()}
+	// It keeps regular expressions out only while it, or the location around it, is the longest prefix.
+	prefix := l
+	if l.isRegex() && l.chain[0] != other.chain[0] {
+		prefix = l.chain[0]
+	}
+	key := placing{place, other.isRegex() && (l.kind == "^~" || prefix != l && prefix.isPrefix())}
 	if known := l.placed[key]; known != nil {
 		return known
 	}
 	var without []*Location
 	if key.isToRegex && budget.pair(len(l.server.all)) {
-		without = l.longerPrefixes()
+		without = prefix.longerPrefixes()
 	}
 	if l.placed == nil {
 		l.placed = map[placing]*Exception{}
@@ -165,7 +170,8 @@ func (l *Location) exceptionTo(other *Location, place Place, budget *Budget) *Ex
 // longerPrefixes returns the plain locations below this one. Where one of them matches, regular expressions are tried.
 func (l *Location) longerPrefixes() (longer []*Location) {
 	for _, other := range l.server.all {
-		if other.kind == "" && len(other.chain) == len(l.chain) && strings.HasPrefix(other.text, l.text) {
+		isSibling := other != l && len(other.chain) == len(l.chain)
+		if isSibling && other.kind == "" && strings.HasPrefix(other.text, l.text) {
 			longer = append(longer, other)
 		}
 	}
