@@ -22,10 +22,11 @@ const (
 
 var (
 	// Tracking parameters say where a visitor came from, or which session is theirs. They do not choose a page.
-	trackingPrefixes   = []string{"utm_", "mtm_", "pk_", "gad_", "mc_", "_hs"}
+	trackingPrefixes   = []string{"utm_", "mtm_", "gad_", "_hs"}
 	trackingParameters = []string{
 		"", "gclid", "gbraid", "wbraid", "dclid", "fbclid", "msclkid", "srsltid", "sclid", "spm", "yclid", "ttclid",
-		"twclid", "igshid", "bd_vid", "mkt_tok", "_ga", "_gl", "isappinstalled",
+		"twclid", "igshid", "bd_vid", "mkt_tok", "_ga", "_gl", "isappinstalled", "mc_cid", "mc_eid",
+		"pk_campaign", "pk_cpn", "pk_kwd", "pk_keyword", "pk_source", "pk_medium", "pk_content", "pk_cid", "pk_vid",
 		"phpsessid", "jsessionid", "oscsid", "zenid",
 	}
 
@@ -35,9 +36,11 @@ var (
 		"token", "secret", "pass", "pwd", "sess", "auth", "key", "nonce", "hash", "signature", "ticket", "code",
 		"mail", "phone", "mobile", "user", "login", "customer", "member", "order", "invoice", "birth", "address",
 		"search", "query", "openid", "unionid", "firstname", "lastname", "surname", "fullname", "nickname",
+		"invit", "reset", "verif", "confirm", "activat", "subscri", "coupon", "voucher", "latitude", "longitude",
 	}
 	privateWords = []string{
 		"q", "s", "wd", "kw", "pw", "pin", "otp", "jwt", "sid", "uid", "sig", "sign", "state", "tel", "ip", "name",
+		"dob", "ssn", "zip", "lat", "lon", "lng",
 	}
 )
 
@@ -120,15 +123,21 @@ func isIdentifier(text string) bool {
 	return !strings.Contains(text, "//") && !LooksSecret(text) && !looksRandom(text)
 }
 
-// looksRandom reports whether a text changes between letters and digits more often than names do.
+// looksRandom reports whether a text changes between letters and digits, or has capitals among small letters, more
+// often than names do.
 func looksRandom(text string) bool {
 	const maxChanges = 4
-	changes, wasDigit := 0, false
+	hasSmall := strings.ContainsFunc(text, unicode.IsLower)
+	changes, wasDigit, isInWord := 0, false, false
 	for _, r := range text {
-		if isAlphanumeric(r) && unicode.IsDigit(r) != wasDigit {
+		switch {
+		case isAlphanumeric(r) && unicode.IsDigit(r) != wasDigit:
 			changes++
 			wasDigit = !wasDigit
+		case hasSmall && isInWord && unicode.IsUpper(r):
+			changes++
 		}
+		isInWord = isAlphanumeric(r)
 	}
 	return changes > maxChanges
 }

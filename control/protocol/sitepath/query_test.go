@@ -1,6 +1,7 @@
 package sitepath_test
 
 import (
+	"encoding/base64"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -22,6 +23,10 @@ func TestAddressOf(t *testing.T) {
 		"/p?q=tea&text=green+tea&next=https://a.example":  "/p",
 		"/p?x=123e4567-e89b-12d3-a456-426614174000":       "/p",
 		"/p?x=9f86d081884c7d659a2feaa0&y=%zz&z=%ff":       "/p",
+		"/p?t=Xk3fQpLm-aZrTuVw9sDfGh":                     "/p",
+		"/p?invite=abc&reset=abc&dob=1990-01-31&lat=52.5": "/p",
+		"/p?PAGEID=5&title=GreenTeaFromJapan":             "/p?PAGEID=5&title=GreenTeaFromJapan",
+		"/p?pk_id=5&mc_id=6&pk_campaign=a&mc_eid=b":       "/p?mc_id=6&pk_id=5",
 		"/p?a&b&c&d&e&f&g&h&i":                            "/p",
 		"/p?id=" + strings.Repeat("a", 81):                "/p",
 		"p?id=5":                                          "",
@@ -29,6 +34,22 @@ func TestAddressOf(t *testing.T) {
 		if got := sitepath.AddressOf(target); got != want {
 			t.Errorf("%s: %q, want %q", target, got, want)
 		}
+	}
+}
+
+func TestRandomTokensAreNotKept(t *testing.T) {
+	t.Parallel()
+	const tokens = 10_000
+	random, kept := rand.NewChaCha8([32]byte{}), 0
+	for range tokens {
+		var secret [16]byte
+		_, _ = random.Read(secret[:]) // It never fails.
+		if sitepath.AddressOf("/p?t="+base64.RawURLEncoding.EncodeToString(secret[:])) != "/p" {
+			kept++
+		}
+	}
+	if kept > tokens/200 {
+		t.Errorf("%d of %d tokens are kept", kept, tokens)
 	}
 }
 
