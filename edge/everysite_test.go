@@ -99,6 +99,21 @@ func TestClusterOwnErrorPage(t *testing.T) {
 	}
 }
 
+func TestClusterCutOffAnswerIsAnError(t *testing.T) {
+	t.Parallel()
+	server := openInFront(t, openSite, startOrigin(t, func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write([]byte("half"))
+		_ = http.NewResponseController(w).Flush()
+		panic(http.ErrAbortHandler)
+	}))
+	b := newBrowser(t, server, "HTTP")
+	b.begin(t, b.request(t, http.MethodGet, "/file", nil))
+	await.Until(t, "the error is reported", func() bool {
+		_, failures, _, _ := server.Replica().(feed.Counter).Counts()
+		return failures == 1
+	})
+}
+
 // logOfVisits returns the access log after a page, a failure, and a redirect with hostile headers.
 func logOfVisits(t *testing.T, change func(*edge.Config)) (file string, lines []string) {
 	t.Helper()

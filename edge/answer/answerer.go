@@ -26,7 +26,7 @@ type Answerer struct {
 	explaining chan struct{} // holds one for each visit that is being explained
 
 	hidingProxy atomic.Pointer[netip.Addr] // nil: none was seen
-	// failedPassages counts the passed requests that have ended with a status of 500 or more.
+	// failedPassages counts the passed requests that have ended with a status of 500 or more, or were cut off.
 	failedPassages atomic.Uint64
 }
 

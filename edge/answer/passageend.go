@@ -12,11 +12,12 @@ type Account struct {
 	Server       string        // the URL of the last server that was tried; empty: none was
 	OriginStatus int           // 0: it did not answer
 	OriginTime   time.Duration // from the first attempt until the head of its answer, or the failure
+	IsCutOff     bool          // the origin has not sent all of the body
 }
 
 // EndPassage counts a passed request and writes it to the access log, with the status that the visitor got.
 func (a *Answerer) EndPassage(passage *Passage, status int) {
-	if status >= statusInternalError {
+	if status >= statusInternalError || passage.Account.IsCutOff {
 		a.failedPassages.Add(1)
 	}
 	line := passage.line

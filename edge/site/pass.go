@@ -211,6 +211,7 @@ func (t *transfer) end(ctx context.Context, isAborted bool) {
 		t.trip.upload.abandon(t.writer.ResponseWriter)
 	}
 	t.passage.Account.Bytes = t.writer.bytes.Load()
+	t.passage.Account.IsCutOff = t.outcome.Result == CutOff
 	if t.outcome.Result == Busy {
 		t.visit.MakeLast()
 	}

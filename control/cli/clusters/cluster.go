@@ -19,6 +19,7 @@ import (
 	"suodi/control/cli/usage"
 	"suodi/control/client"
 	"suodi/control/cluster"
+	"suodi/control/protocol/feed"
 )
 
 // Command returns the command cluster. others are added below it.
@@ -84,7 +85,8 @@ func statusCommand(c *command.Line) *cobra.Command {
 		Long: `Show the control nodes, and everything that needs attention. The command fails if there is
 no leader, or a control node is broken: it does not respond, its disk is full, slow or hangs,
 its state differs from the others', or its clock is wrong. It also fails while an edge finds a
-server of a site failing. With --json, it succeeds whenever it gets an answer.`,
+server of a site failing, or its last request to a site has got no answer. With --json, it
+succeeds whenever it gets an answer.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			status, got, err := command.Get(cmd.Context(), c, (*client.Client).GetCluster)
 			if err := printCluster(c)(status, got, err); err != nil || c.JSON {
@@ -116,7 +118,7 @@ func printEdgeProblems(ctx context.Context, c *command.Line) *client.Fleet {
 	return &client.Fleet{}
 }
 
-// checkOrigins returns an error that names the sites with failing servers.
+// checkOrigins returns an error that names the sites with a server that is left out, or whose last request failed.
 func checkOrigins(edges *client.Fleet) error {
 	var sites []string
 	for _, server := range fleet.OriginServers(edges) {
@@ -124,9 +126,15 @@ func checkOrigins(edges *client.Fleet) error {
 			sites = append(sites, server.Site)
 		}
 	}
+	for i := range edges.Edges {
+		if site, isTroubled := feed.TroubledSite(edges.Edges[i].LastError); isTroubled {
+			sites = append(sites, site)
+		}
+	}
 	if len(sites) == 0 {
 		return nil
 	}
+	slices.Sort(sites)
 	return fmt.Errorf("origins of %s need attention", output.Printable(strings.Join(slices.Compact(sites), ", ")))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"suodi/control/cli/fleet"
 	"suodi/control/client"
+	"suodi/control/protocol/feed"
 )
 
 func TestFailingOriginFailsTheStatus(t *testing.T) {
@@ -27,5 +28,16 @@ func TestFailingOriginFailsTheStatus(t *testing.T) {
 	}
 	if found := fleet.Problems(edges); len(found) != 1 || found[0].What[:19] != "FAILING for b since" {
 		t.Errorf("the problems are %+v", found)
+	}
+}
+
+func TestLoopFailsTheStatus(t *testing.T) {
+	t.Parallel()
+	edges := &client.Fleet{Edges: []client.Edge{
+		{LastError: "cannot save links to disk: it fails: it is full"},
+		{LastError: feed.OriginTrouble("shop.example", "it leads back to the edge")},
+	}}
+	if got := fmt.Sprint(checkOrigins(edges)); got != "origins of shop.example need attention" {
+		t.Error(got)
 	}
 }

@@ -1,11 +1,22 @@
 package feed
 
-import "suodi/control/protocol/feed/feedpb"
+import (
+	"strings"
+
+	"suodi/control/protocol/feed/feedpb"
+)
 
 // OriginTrouble returns the last error of an edge whose requests to a domain's origin fail. The control plane knows
 // such an error by its beginning.
 func OriginTrouble(domain, reason string) string {
 	return "the origin of " + domain + " fails: " + reason
+}
+
+// TroubledSite returns the domain that an edge's last error is about, if that is one of OriginTrouble.
+func TroubledSite(lastError string) (domain string, found bool) {
+	rest, hasPrefix := strings.CutPrefix(lastError, "the origin of ")
+	domain, _, found = strings.Cut(rest, " fails: ")
+	return domain, hasPrefix && found
 }
 
 // PoolsOf returns the pools of an origin, sorted by path. The first is that of the whole site.
