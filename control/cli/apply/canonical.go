@@ -22,6 +22,11 @@ func (a *applying) differences(d *declared, is map[string]any) (list []differenc
 	if d.kind.name == "domain" && equal(d.fields["headers"], is["headers"]) {
 		list = append(list, undeclaredHeaders(d.fields["headers"], is["headers"])...)
 	}
+	// A path is declared as a whole, so a host that is taken out of a file must go.
+	wanted, isDeclared := d.fields["origin_paths"]
+	if has := is["origin_paths"]; isDeclared && equal(wanted, has) && !equal(has, wanted) {
+		list = append(list, difference{Field: "origin_paths", Is: has, Wanted: wanted})
+	}
 	return list
 }
 
