@@ -114,6 +114,19 @@ func TestClusterCutOffAnswerIsAnError(t *testing.T) {
 	})
 }
 
+func TestClusterMaxForwardsIsCountedDown(t *testing.T) {
+	t.Parallel()
+	b := newBrowser(t, openInFront(t, openSite, startOrigin(t, mirror)), "HTTP")
+	for method, want := range map[string]string{http.MethodOptions: "2", http.MethodGet: "3"} {
+		if got := b.do(t, method, "/a", "", "Max-Forwards: 3"); !strings.Contains(got.body, "Max-Forwards: "+want) {
+			t.Errorf("the origin gets %s", got.body)
+		}
+	}
+	if got := b.do(t, http.MethodTrace, "/a", "", "Max-Forwards: 0"); got.status != http.StatusMethodNotAllowed {
+		t.Errorf("without a hop left: %d", got.status)
+	}
+}
+
 // logOfVisits returns the access log after a page, a failure, and a redirect with hostile headers.
 func logOfVisits(t *testing.T, change func(*edge.Config)) (file string, lines []string) {
 	t.Helper()

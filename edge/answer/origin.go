@@ -3,6 +3,7 @@ package answer
 import (
 	"bytes"
 	"net/netip"
+	"strconv"
 	"strings"
 
 	"suodi/control/protocol/feed/explain"
@@ -33,7 +34,9 @@ type Passage struct {
 	Encrypted bool       // the visitor's connection is, at least up to a trusted proxy
 	// IfMissing says that a link applies if the origin answers 404 or 410: see AnswerMissing.
 	IfMissing bool
-	Account   Account
+	// MaxForwards replaces the value of FieldMaxForwards; empty: that stays as it is.
+	MaxForwards string
+	Account     Account
 
 	isFromProxy    bool // a trusted proxy has sent the request
 	hasCredentials bool // the request has an Authorization header
@@ -78,6 +81,10 @@ func (r *Routing) IsSite(header []byte) bool {
 
 // passToOrigin is the answer of a site where it has no link and no rule.
 func (v *visit) passToOrigin() flow {
+	forwards, isLimited := v.request.forwardsLeft()
+	if isLimited && forwards == 0 {
+		return v.refuseMethod()
+	}
 	v.outcome = outcomePassed
 	v.response.Status = 0 // the origin chooses it
 	v.response.Passage = Passage{
@@ -90,6 +97,9 @@ func (v *visit) passToOrigin() flow {
 		isFromProxy:    v.isFromProxy(),
 		hasCredentials: v.request.header("Authorization") != nil,
 		domain:         v.domain,
+	}
+	if isLimited {
+		v.response.Passage.MaxForwards = strconv.FormatUint(forwards-1, 10)
 	}
 	return stop
 }

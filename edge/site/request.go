@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"suodi/edge/answer"
 )
 
 const headerLoop = "Cdn-Loop"
@@ -33,6 +35,9 @@ func (t *transfer) rewrite(r *httputil.ProxyRequest) {
 	}
 	if out.Header["Upgrade"] != nil {
 		moveWebSocketHeaders(out.Header, out.Header)
+	}
+	if left := t.passage.MaxForwards; left != "" {
+		out.Header[answer.FieldMaxForwards] = []string{left}
 	}
 	client := []string{t.passage.Client.String()}
 	out.Header["X-Forwarded-For"] = client

@@ -29,7 +29,11 @@ func hasLooped(request *answer.Request) bool {
 // appendOriginHeaders appends the headers with which a request is passed, but for Host.
 func appendOriginHeaders(dst []byte, request *answer.Request, passage *answer.Passage) []byte {
 	for _, header := range request.Headers {
-		if name := string(header.Name); !answer.IsProxyHeader(name) && !slices.Contains(connectionHeaders, name) {
+		name := string(header.Name)
+		if name == answer.FieldMaxForwards && passage.MaxForwards != "" {
+			header.Value = []byte(passage.MaxForwards)
+		}
+		if !answer.IsProxyHeader(name) && !slices.Contains(connectionHeaders, name) {
 			dst = appendLine(appendLine(dst, name), header.Value)
 		}
 	}
