@@ -1389,6 +1389,8 @@ type Edge struct {
 	// status of 500 or more in place of an origin's page.
 	Errors          int     `json:"errors"`
 	ErrorsPerSecond float64 `json:"errors_per_second"`
+	// The domain whose origin last_error is about, if it is about one.
+	FailingSite string `json:"failing_site,omitempty"`
 	// The filters that are active on it.
 	Filters []EdgeFilter `json:"filters"`
 	ID      string       `json:"id"`

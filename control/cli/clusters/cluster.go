@@ -19,7 +19,6 @@ import (
 	"suodi/control/cli/usage"
 	"suodi/control/client"
 	"suodi/control/cluster"
-	"suodi/control/protocol/feed"
 )
 
 // Command returns the command cluster. others are added below it.
@@ -127,7 +126,7 @@ func checkOrigins(edges *client.Fleet) error {
 		}
 	}
 	for i := range edges.Edges {
-		if site, isTroubled := feed.TroubledSite(edges.Edges[i].LastError); isTroubled {
+		if site := edges.Edges[i].FailingSite; site != "" {
 			sites = append(sites, site)
 		}
 	}

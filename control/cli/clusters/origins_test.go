@@ -7,7 +7,6 @@ import (
 
 	"suodi/control/cli/fleet"
 	"suodi/control/client"
-	"suodi/control/protocol/feed"
 )
 
 func TestFailingOriginFailsTheStatus(t *testing.T) {
@@ -34,8 +33,8 @@ func TestFailingOriginFailsTheStatus(t *testing.T) {
 func TestLoopFailsTheStatus(t *testing.T) {
 	t.Parallel()
 	edges := &client.Fleet{Edges: []client.Edge{
-		{LastError: "cannot save links to disk: it fails: it is full"},
-		{LastError: feed.OriginTrouble("shop.example", "it leads back to the edge")},
+		{LastError: "cannot save links to disk: it is full"},
+		{LastError: "it leads back to the edge", FailingSite: "shop.example"},
 	}}
 	if got := fmt.Sprint(checkOrigins(edges)); got != "origins of shop.example need attention" {
 		t.Error(got)

@@ -104,7 +104,7 @@ func (s *Service) checkSite(ctx context.Context, domain domainBody) (_ []domainc
 // originTrouble returns the first failure of a domain's origins that an edge reports; it is empty if none does.
 func originTrouble(edges []feed.Edge, domain string) string {
 	for _, edge := range edges {
-		if strings.HasPrefix(edge.LastError, feed.OriginTrouble(domain, "")) {
+		if feed.TroubledSite(edge.LastError) == domain {
 			return edge.ID + ": " + edge.LastError
 		}
 		for _, server := range edge.OriginServers {

@@ -48,6 +48,7 @@ type edgeBody struct {
 	Filters         []edgeFilter `json:"filters" doc:"The filters that are active on it."`
 	AcknowledgedAt  *time.Time   `json:"acknowledged_at,omitempty" doc:"When it acknowledged its revision."`
 
+	FailingSite   string         `json:"failing_site,omitempty" doc:"The domain whose origin last_error is about, if it is about one."`
 	OriginServers []originServer `json:"origin_servers,omitempty" doc:"The servers of sites as this edge finds them, failing ones first; 256 at most."`
 }
 
@@ -236,6 +237,7 @@ func showEdge(edge *feed.Edge, head link.Revision, now time.Time) edgeBody {
 		Filters:         []edgeFilter{},
 		OriginServers:   showOriginServers(edge.OriginServers),
 	}
+	body.FailingSite = feed.TroubledSite(edge.LastError)
 	if edge.Revision.Compare(head) < 0 {
 		body.LagRevisions = head.Index - min(edge.Revision.Index, head.Index)
 	}

@@ -12,11 +12,14 @@ func OriginTrouble(domain, reason string) string {
 	return "the origin of " + domain + " fails: " + reason
 }
 
-// TroubledSite returns the domain that an edge's last error is about, if that is one of OriginTrouble.
-func TroubledSite(lastError string) (domain string, found bool) {
-	rest, hasPrefix := strings.CutPrefix(lastError, "the origin of ")
-	domain, _, found = strings.Cut(rest, " fails: ")
-	return domain, hasPrefix && found
+// TroubledSite returns the domain that an edge's last error is about; it is empty unless that is an OriginTrouble.
+func TroubledSite(lastError string) string {
+	rest, isOfOrigin := strings.CutPrefix(lastError, "the origin of ")
+	if !isOfOrigin {
+		return ""
+	}
+	domain, _, _ := strings.Cut(rest, " ")
+	return domain
 }
 
 // PoolsOf returns the pools of an origin, sorted by path. The first is that of the whole site.
