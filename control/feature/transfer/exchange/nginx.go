@@ -29,6 +29,15 @@ type nginxBlocks struct {
 	locations     []*patterns.Location
 	locationBytes int
 	hasDenied     bool
+
+	server *nginxServer // the open one, or nil
+	hosts  map[link.Domain]*nginxHost
+}
+
+func newNginxBlocks(from *framer) *nginxBlocks {
+	return &nginxBlocks{
+		from: from, locations: []*patterns.Location{patterns.NewServer()}, hosts: map[link.Domain]*nginxHost{},
+	}
 }
 
 // locationSize is about what a location takes besides its words, in bytes.
@@ -43,6 +52,7 @@ func (s *nginxBlocks) enter(words []string, size int) error {
 	case len(words) == 0:
 	case words[0] == "server":
 		s.host, s.others, within = "", nil, patterns.NewServer()
+		s.server = &nginxServer{hosts: s.hosts, names: map[link.Domain]bool{}}
 	case words[0] == "map":
 		within = patterns.NewServer()
 	case words[0] == "location" && len(words) > 1:
@@ -59,6 +69,9 @@ func (s *nginxBlocks) enter(words []string, size int) error {
 // leave notes that the innermost block ends, if there is one.
 func (s *nginxBlocks) leave() {
 	s.nesting.leave()
+	if len(s.blocks) > 0 && slices.Equal(s.blocks[len(s.blocks)-1], []string{"server"}) {
+		s.server = nil
+	}
 	s.blocks = s.blocks[:max(0, len(s.blocks)-1)]
 	s.locations = s.locations[:len(s.blocks)+1]
 	if len(s.blocks) == 0 {
@@ -150,6 +163,7 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 	if words[0] == "server_name" && len(words) > 1 {
 		s.host, s.others = siteOf(words[1]), words[2:]
 	}
+	s.noteOfServer(words)
 	within := s.locations[len(s.locations)-1]
 	within.Note(words, len(s.locations) > 1 && within != s.locations[len(s.locations)-2])
 	if !inMap && !s.isOfInterest(words) {
@@ -162,7 +176,18 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 		}
 	}
 	parts = append(parts, strings.Join(words, "\n"))
-	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n")), location: within}, true
+	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n")), location: within, server: s.server}, true
+}
+
+// noteOfServer gives a directive to the open server, while there is room for its names.
+func (s *nginxBlocks) noteOfServer(words []string) {
+	if s.server == nil || s.locationBytes > 2*maxSortedBytes {
+		return
+	}
+	if words[0] == "server_name" {
+		s.locationBytes += len(strings.Join(words, "")) + locationSize*len(words)
+	}
+	s.server.note(words)
 }
 
 // parseNginxBlock parses a record of nginxBlocks.

@@ -115,6 +115,7 @@ type Record struct {
 	sorted  *sorting // nil: it is what its line alone makes
 	// location is the one of nginx that it is in, or its server; nil in other formats.
 	location *patterns.Location
+	server   *nginxServer // nil: it is in none
 	// columns override those of the reader, unless nil.
 	columns []column
 	header  int // bytes that its columns take, if it is the first record that has them
@@ -199,7 +200,7 @@ func (r *Reader) open(file *text) error {
 	case r.format == Htaccess:
 		r.source = &directives{from: newFramer(file, 0)}
 	case r.format == NginxConf:
-		r.source = &nginxBlocks{from: newFramer(file, 0), locations: []*patterns.Location{patterns.NewServer()}}
+		r.source = newNginxBlocks(newFramer(file, 0))
 	case r.format == Caddyfile:
 		r.source = &sites{from: newFramer(file, 0)}
 	default:

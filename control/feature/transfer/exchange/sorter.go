@@ -172,7 +172,9 @@ func (s *sorter) sortRedirect(c *candidate, record Record) {
 	case errors.Is(err, patterns.ErrOnlyHTTP) && hasFilters:
 		c.isRule = true
 		c.lose(err.Error())
-	case errors.As(err, new(otherHostError)):
+	case errors.As(err, new(otherHostError)), errors.Is(err, errOtherServer):
+		c.err = err
+	case errors.Is(err, patterns.ErrOnlyHTTP) && len(c.rules) > 0: // Its line alone may make a link.
 		c.err = err
 	case err == nil:
 		s.sortPlaced(c, record.location)
@@ -226,7 +228,8 @@ func (s *sorter) place(c *candidate, record Record) error {
 		err = cmp.Or(err, wrong)
 	}
 	if len(c.rules) > 0 { // Of alternatives, some may be for other hosts.
-		return s.reader.checkHost(hostOf(&rules[0]))
+		host := hostOf(&rules[0])
+		return cmp.Or(s.reader.checkHost(host), s.reader.checkServer(record, host, c.domain))
 	}
 	return err
 }
