@@ -1,7 +1,10 @@
 package patterns
 
 import (
+	"math/big"
+	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -20,6 +23,9 @@ type Location struct {
 	answers, keeps bool
 	// allows says that deny all is not for everybody.
 	allows bool
+	// returned is the status that it answers with, and handled has a bit for each that error_page turns into a page.
+	returned int
+	handled  big.Int
 
 	// all are the locations of a server, and serving those that do not answer every request; nil: not sought yet.
 	all, serving []*Location
@@ -65,12 +71,43 @@ func (l *Location) Note(words []string, isDirect bool) {
 	case staysInServer(words):
 		l.keeps = true
 	case words[0] == "return" && isDirect:
-		l.answers = l.answers || !l.keeps
-	case words[0] == "allow" || words[0] == "satisfy":
+		l.returned = statusOf(words[min(1, len(words)-1)])
+		l.answers = l.answers || !l.keeps && !l.handles(l.returned)
+	case words[0] == "error_page":
+		l.noteErrorPage(words[1:])
+	case words[0] == "allow" || words[0] == "satisfy" || words[0] == "include": // Lists of addresses are often included.
 		l.allows = true
 	case words[0] == "try_files" && slices.Contains(words, "$uri") && strings.HasPrefix(last, "@") && !l.isNamed():
 		l.server.callers[last] = append(l.server.callers[last], l)
 	}
+}
+
+// statusOf returns the status that a word is, or 0.
+func statusOf(word string) int {
+	const highest = 599
+	if status, err := strconv.Atoi(word); err == nil && status > 0 && status <= highest {
+		return status
+	}
+	return 0
+}
+
+// noteErrorPage takes the arguments of error_page. With = or =200, the errors that it names are none for visitors.
+func (l *Location) noteErrorPage(arguments []string) {
+	if !slices.Contains(arguments, "=") && !slices.Contains(arguments, "=200") {
+		return
+	}
+	for _, word := range arguments {
+		if status := statusOf(word); status >= http.StatusBadRequest {
+			l.handled.SetBit(&l.handled, status, 1)
+		}
+	}
+	l.answers = l.answers && !l.handles(l.returned)
+}
+
+// handles reports whether a status that the location returns only hands the request on to a page.
+func (l *Location) handles(status int) bool {
+	has := func(outer *Location) bool { return outer.handled.Bit(status) == 1 }
+	return has(l.server) || slices.ContainsFunc(l.chain, has)
 }
 
 func (l *Location) isNamed() bool  { return strings.HasPrefix(l.text, "@") }

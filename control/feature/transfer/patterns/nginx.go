@@ -267,6 +267,9 @@ func (r *nginxRule) answerWithReturn(arguments []string) error {
 	if err != nil {
 		status, arguments = http.StatusFound, []string{"", arguments[0]}
 	}
+	if r.location.handles(statusOf(arguments[0])) {
+		return ErrNotRedirect
+	}
 	if err := r.setStatus(status); err != nil || !isRedirect(status) {
 		return err
 	}
