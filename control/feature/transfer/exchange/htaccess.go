@@ -34,8 +34,9 @@ var (
 	ruleDirective      = regexp.MustCompile(`(?i)^RewriteRule\s`)
 	containerDirective = regexp.MustCompile(`^<(/?)(\w+)`)
 
-	// inertContainers depend on the server's configuration, not on the visitor.
-	inertContainers = regexp.MustCompile(`(?i)^<If(?:Module|Define|Version|Directive|File|Section)\b`)
+	// inertContainers depend on the server's configuration, not on the visitor. One for a module that is missing, such
+	// as the fallback for servers without mod_rewrite, is not among them: it has most likely never applied.
+	inertContainers = regexp.MustCompile(`(?i)^<If(?:Module|Define|Version|Directive|File|Section)\s+"?[^!"\s]`)
 
 	// leads matches the flags that make later rules depend on a rule: C, and S with their
 	// number.
