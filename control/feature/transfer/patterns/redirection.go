@@ -18,11 +18,20 @@ var redirectionVariables = regexp.MustCompile(`\$(\d)|\$\{(\d)\}`)
 // endsInAnything matches an expression whose last group takes the rest of the address, and so its query.
 var endsInAnything = regexp.MustCompile(`\(\.[*+]\)\$?$`)
 
+// matchesWhole matches an expression that leaves nothing of an address before or after its match.
+var matchesWhole = regexp.MustCompile(`^(?:\(\?i\))?\(?(?:\^|\.[*+]).*(?:\$|\.[*+]\)?)\)?$`)
+
+// replacesPart is the remark on other expressions.
+const replacesPart = "may match a part of an address; Redirection keeps the rest around its target, and rules drop it"
+
 // Rule returns the rule for the row.
 func (d Redirection) Rule() (Rule, error) {
 	rule, hasQuery := d.tests()
 	if err := rule.setStatus(d.Status); err != nil || !isRedirect(d.Status) {
 		return rule, err
+	}
+	if !matchesWhole.MatchString(d.Source) {
+		rule.Remarks = append(rule.Remarks, replacesPart)
 	}
 	all := []int{0}
 	if hasQuery {
