@@ -22,6 +22,9 @@ type sites struct {
 	// matchers has the lines of the site's named matchers, which take matcherBytes.
 	matchers     map[string]string
 	matcherBytes int
+
+	handles *caddyHandles // of the site; nil: it has none so far
+	handle  *caddyHandle  // the outermost open block, if it is one
 }
 
 // redirDirective matches a redirect in a Caddyfile.
@@ -59,24 +62,27 @@ func (s *sites) next() (Record, error) {
 		case words[0] == "}":
 			s.leave()
 		case words[len(words)-1] == "{":
-			if err := s.enter(words[:len(words)-1], len(data)); err != nil {
+			if err := s.enter(uint64(line), words[:len(words)-1], len(data)); err != nil {
 				return Record{}, err
 			}
 		case words[0] == "redir":
-			return Record{Number: uint64(line), data: s.record(words)}, nil
+			return Record{Number: uint64(line), data: s.record(words), handle: s.handle}, nil
 		default:
 			s.note(words)
 		}
 	}
 }
 
-func (s *sites) enter(words []string, size int) error {
+func (s *sites) enter(row uint64, words []string, size int) error {
 	// In a file without braces around its only site, blocks begin with a directive or a matcher.
 	if s.inside || s.site != "" && len(words) > 0 && !strings.ContainsAny(words[0], ".:") {
+		if len(s.blocks) == 0 {
+			s.enterHandle(row, words)
+		}
 		s.blocks = append(s.blocks, append(words, ""))
 		return s.nesting.enter(size)
 	}
-	s.inside, s.site, s.matchers = true, "", nil
+	s.inside, s.site, s.matchers, s.handles = true, "", nil, nil
 	if len(words) > 0 {
 		s.site = strings.Join(append([]string{siteOf(words[0])}, words[1:]...), " ")
 	}
@@ -90,6 +96,9 @@ func (s *sites) leave() {
 	}
 	s.blocks = s.blocks[:len(s.blocks)-1]
 	s.nesting.leave()
+	if len(s.blocks) == 0 {
+		s.handle = nil
+	}
 }
 
 // note keeps what another line than a redirect says about matchers or the site.
@@ -150,6 +159,9 @@ func (s *sites) record(words []string) []byte {
 		}
 	}
 	matcher, _ := cutMatcher(words[1:])
+	if s.handle != nil && len(s.blocks) == 1 && s.matcherLines(matcher) == "" {
+		s.handle.answers = true
+	}
 	return []byte(s.site + "\n" + within + "\n" + strings.Join(words, "\t") + matchers + s.matcherLines(matcher))
 }
 

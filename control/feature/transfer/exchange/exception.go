@@ -47,10 +47,14 @@ func (s *sorter) sortExceptions(c *candidate, within *patterns.Location, excepti
 }
 
 // applyExceptions takes out of a candidate's rules what the old server did not let them have.
-func (s *sorter) applyExceptions(c *candidate, within *patterns.Location) error {
+func (s *sorter) applyExceptions(c *candidate, record Record) error {
+	within := record.location
 	ofRows := s.exceptions[scope{c.domain, within.Server()}]
 	if within != within.Server() {
 		ofRows = slices.Concat(ofRows, s.exceptions[scope{c.domain, within}])
+	}
+	if ofHandles := record.handle.exceptions(s.placeOf(c.domain)); len(ofHandles) > 0 {
+		ofRows = slices.Concat(ofRows, ofHandles)
 	}
 	var left []patterns.Rule
 	var covered error

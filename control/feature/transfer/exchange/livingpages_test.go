@@ -73,3 +73,47 @@ func TestRedirectionsPartialPatternsAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestCaddysOtherHandlesAreExceptions(t *testing.T) {
+	t.Parallel()
+	moved, err := move(t, "Caddyfile", `shop.example {
+  @pictures path *.png
+  handle {
+    redir https://example.org/
+  }
+  handle /app/* {
+    reverse_proxy app
+  }
+  handle /app/old/* {
+    redir /app/
+  }
+  handle_path /app/old/files/* {
+    file_server
+  }
+  handle @pictures {
+    file_server
+  }
+}`)
+	if err != nil || len(moved.sets) != 1 {
+		t.Fatalf("%v: %s", err, said(moved.rows[0]))
+	}
+	got := moved.answers([]string{"/a", "/app/a", "/app/old/a", "/app/old/files/a", "/a.png"})
+	if strings.Join(got, ",") != "302 https://example.org/,,302 /app/,," {
+		t.Errorf("the rules answer %q", got)
+	}
+}
+
+func TestEntriesOfMapsForSomePathsAreNamed(t *testing.T) {
+	t.Parallel()
+	const use = "if ($to) { return 301 $to; }"
+	for server, isNamed := range map[string]bool{
+		use + " location /a { root /srv; }":                     false,
+		"location /a { root /srv; } location / { " + use + " }": true,
+		"location /a { try_files $to =404; }":                   true,
+	} {
+		moved, err := move(t, "nginx.conf", "map $uri $to { /a/b /c; }\nserver { "+server+" }")
+		if err != nil || strings.Contains(said(moved.rows[0]), "is in a map") != isNamed {
+			t.Errorf("%s: %v, %v", server, moved.rows, err)
+		}
+	}
+}

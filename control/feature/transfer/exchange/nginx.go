@@ -32,11 +32,13 @@ type nginxBlocks struct {
 
 	server *nginxServer // the open one, or nil
 	hosts  map[link.Domain]*nginxHost
+	uses   *mapUses
 }
 
 func newNginxBlocks(from *framer) *nginxBlocks {
 	return &nginxBlocks{
 		from: from, locations: []*patterns.Location{patterns.NewServer()}, hosts: map[link.Domain]*nginxHost{},
+		uses: &mapUses{forAllPaths: map[string]bool{}},
 	}
 }
 
@@ -56,7 +58,7 @@ func (s *nginxBlocks) enter(words []string, size int) error {
 	case words[0] == "map":
 		within = patterns.NewServer()
 	case words[0] == "location" && len(words) > 1:
-		within = within.Enter(s.line, words)
+		within, s.uses.hasLocations = within.Enter(s.line, words), true
 		s.locationBytes += size + locationSize*len(s.locations)/2
 	}
 	if s.locationBytes > 2*maxSortedBytes {
@@ -166,6 +168,9 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 	s.noteOfServer(words)
 	within := s.locations[len(s.locations)-1]
 	within.Note(words, len(s.locations) > 1 && within != s.locations[len(s.locations)-2])
+	if within == within.Server() {
+		s.uses.note(words)
+	}
 	if !inMap && !s.isOfInterest(words) {
 		return Record{}, false
 	}
@@ -176,7 +181,12 @@ func (s *nginxBlocks) record(words []string) (record Record, ok bool) {
 		}
 	}
 	parts = append(parts, strings.Join(words, "\n"))
-	return Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n")), location: within, server: s.server}, true
+	record = Record{Number: s.line, data: []byte(strings.Join(parts, "\n\n")), location: within, server: s.server}
+	if inMap {
+		block := s.blocks[len(s.blocks)-1]
+		record.entryOf = &nginxMap{variable: block[len(block)-1], uses: s.uses}
+	}
+	return record, true
 }
 
 // noteOfServer gives a directive to the open server, while there is room for its names.

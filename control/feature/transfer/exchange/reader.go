@@ -116,6 +116,8 @@ type Record struct {
 	// location is the one of nginx that it is in, or its server; nil in other formats.
 	location *patterns.Location
 	server   *nginxServer // nil: it is in none
+	entryOf  *nginxMap    // nil: it is not in a map of an nginx configuration
+	handle   *caddyHandle // nil: it is in none
 	// columns override those of the reader, unless nil.
 	columns []column
 	header  int // bytes that its columns take, if it is the first record that has them

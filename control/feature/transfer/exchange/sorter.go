@@ -177,18 +177,21 @@ func (s *sorter) sortRedirect(c *candidate, record Record) {
 	case errors.Is(err, patterns.ErrOnlyHTTP) && len(c.rules) > 0: // Its line alone may make a link.
 		c.err = err
 	case err == nil:
-		s.sortPlaced(c, record.location)
+		s.sortPlaced(c, record)
 	case !c.isLink && hasFilters && !errors.Is(err, patterns.ErrNotRedirect):
 		c.err = err
 	}
 }
 
 // sortPlaced decides about a candidate whose rules are known.
-func (s *sorter) sortPlaced(c *candidate, within *patterns.Location) {
-	if c.err = s.applyExceptions(c, within); c.err != nil {
+func (s *sorter) sortPlaced(c *candidate, record Record) {
+	if c.err = s.applyExceptions(c, record); c.err != nil {
 		return
 	}
 	isSite := s.reader.isSite(c.domain)
+	if isSite && record.entryOf.mayBeForSomePaths() {
+		c.lose(mapIsForAllPaths)
+	}
 	s.found.mergesSlashes = s.found.mergesSlashes || isSite && s.reader.format.mergesSlashes()
 	if !isSite {
 		for i := range c.rules {
