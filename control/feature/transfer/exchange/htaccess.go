@@ -26,10 +26,12 @@ type directives struct {
 	leader     []byte // a rule that the next ones depend on
 	led        int    // number of these rules left
 	base       []byte // the last RewriteBase, to which relative destinations belong
+	isOff      bool   // by the last RewriteEngine
 }
 
 var (
 	baseDirective      = regexp.MustCompile(`(?i)^RewriteBase\s`)
+	engineDirective    = regexp.MustCompile(`(?i)^RewriteEngine\s+"?(?:on|(off))`)
 	conditionDirective = regexp.MustCompile(`(?i)^RewriteCond\s`)
 	ruleDirective      = regexp.MustCompile(`(?i)^RewriteRule\s`)
 	containerDirective = regexp.MustCompile(`^<(/?)(\w+)`)
@@ -42,6 +44,8 @@ var (
 	// number.
 	leads = regexp.MustCompile(`(?i)\[(?:[^\]]*,)?\s*(?:C|CHAIN|(?:S|SKIP)=(\d+))\s*(?:,[^\]]*)?\]\s*$`)
 )
+
+var errEngineOff = errors.New("comes after RewriteEngine Off; remove that line if the rule should apply")
 
 func (d *directives) next() (Record, error) {
 	var whole []byte
@@ -75,6 +79,12 @@ func (d *directives) next() (Record, error) {
 			if err := d.enter(directive); err != nil {
 				return Record{}, err
 			}
+		case engineDirective.Match(directive) && len(d.limited(nil)) == 0: // In a section it is only for that.
+			d.isOff = engineDirective.FindSubmatch(directive)[1] != nil
+			return Record{Number: uint64(last), data: directive}, nil
+		case d.isOff && ruleDirective.Match(directive):
+			d.conditions = nil
+			return Record{Number: uint64(last), err: errEngineOff}, nil
 		case baseDirective.Match(directive):
 			d.base = append(bytes.Clone(directive), '\n')
 		case conditionDirective.Match(directive):

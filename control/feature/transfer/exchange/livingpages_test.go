@@ -20,6 +20,7 @@ func TestWhatNeverAnsweredForTheSiteTakesNoPage(t *testing.T) {
 		{"a.conf", site + "server { server_name old.example; return 410; }", unused},
 		{"a.conf", "location /a/ { error_page 404 = @app; return 404; }", "returns an error"},
 		{"a.conf", "location /a/ { include office.conf; deny all; }", "refuses visitors"},
+		{".htaccess", "RewriteEngine Off\nRewriteRule ^a/(.*) /x/$1 [R=301,L]", "comes after RewriteEngine Off"},
 		{".htaccess", "<IfModule !mod_rewrite.c>\nRedirectMatch 307 ^/$ /index.php/\n</IfModule>", "is inside <IfModule !"},
 	} {
 		moved, err := move(t, c.name, c.text)
