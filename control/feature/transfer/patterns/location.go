@@ -75,7 +75,7 @@ func (l *Location) Note(words []string, isDirect bool) {
 		l.answers = l.answers || !l.keeps && !l.handles(l.returned)
 	case words[0] == "error_page":
 		l.noteErrorPage(words[1:])
-	case words[0] == "allow" || words[0] == "satisfy" || words[0] == "include": // Lists of addresses are often included.
+	case words[0] == "allow" || words[0] == "satisfy" || words[0] == "include": // It may be a list of addresses.
 		l.allows = true
 	case words[0] == "try_files" && slices.Contains(words, "$uri") && strings.HasPrefix(last, "@") && !l.isNamed():
 		l.server.callers[last] = append(l.server.callers[last], l)
