@@ -6,7 +6,7 @@ import (
 	"suodi/control/feature/transfer/patterns"
 )
 
-// maxHandles is how many handle blocks of a site are known. The next one holds back the redirects in all others.
+// maxHandles is how many handle blocks of a site are known. With more, the redirects in all are held back.
 const maxHandles = 200
 
 // caddyHandle is a handle block directly in a site. Caddy chooses one of them for a request, so those that serve pages
@@ -22,7 +22,10 @@ type caddyHandle struct {
 }
 
 // caddyHandles are those of one site.
-type caddyHandles struct{ all []*caddyHandle }
+type caddyHandles struct {
+	all          []*caddyHandle
+	firstUnknown uint64 // the row of the first that there was no room for; 0: none
+}
 
 // enterHandle notes a block directly in a site, if it is a handle.
 func (s *sites) enterHandle(row uint64, words []string) {
@@ -38,10 +41,11 @@ func (s *sites) enterHandle(row uint64, words []string) {
 	s.matcherBytes += len(s.handle.lines)
 	if len(s.handles.all) < maxHandles && s.matcherBytes <= maxAheadBytes {
 		s.handles.all = append(s.handles.all, s.handle)
-	} else if len(s.handles.all) <= maxHandles {
-		s.handle.lines = ""
-		unknown := &patterns.Exception{Row: row, Doubt: errPattern}
-		s.handles.all = append(s.handles.all, &caddyHandle{matcher: "@", placed: unknown})
+		return
+	}
+	s.handle.lines = ""
+	if s.handles.firstUnknown == 0 {
+		s.handles.firstUnknown = row
 	}
 }
 
@@ -61,6 +65,10 @@ func (h *caddyHandle) isPreferredTo(other *caddyHandle) bool {
 func (h *caddyHandle) exceptions(place patterns.Place) (exceptions []*patterns.Exception) {
 	if h == nil {
 		return nil
+	}
+	if h.site.firstUnknown != 0 {
+		unknown, _ := patterns.Exception{Row: h.site.firstUnknown, Doubt: errPattern}.On(place) // It has no tests.
+		return []*patterns.Exception{unknown}
 	}
 	for _, rival := range h.site.all {
 		if rival.answers || !rival.isPreferredTo(h) {

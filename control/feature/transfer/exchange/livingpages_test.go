@@ -118,3 +118,12 @@ func TestEntriesOfMapsForSomePathsAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestTooManyHandlesHoldBackTheirRedirects(t *testing.T) {
+	t.Parallel()
+	pages := strings.Repeat("handle /a/* {\nfile_server\n}\n", 300)
+	moved, err := move(t, "Caddyfile", "shop.example {\n"+pages+"handle /b/* {\nredir /x\n}\n}")
+	if err != nil || !strings.Contains(said(moved.rows[0]), "is held back") {
+		t.Errorf("%v, %v", moved.rows, err)
+	}
+}
