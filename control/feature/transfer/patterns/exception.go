@@ -103,6 +103,9 @@ func (e *Exception) narrowAll(reaches []Reach, budget *Budget) (left []Reach, er
 		if err != nil {
 			return nil, err
 		}
+		if !budget.pair(len(pieces) * len(reach.rule.tests)) { // Each piece is a copy of all tests so far.
+			return nil, errOverBudget
+		}
 		left = append(left, reachesOf(pieces)...)
 	}
 	if len(left) == 0 || len(left) > maxAlternatives {
