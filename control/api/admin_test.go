@@ -326,7 +326,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/conversions/imports": "get", "/v1/conversions/imports/{id}/undo": "post",
 		"/v1/sites/{domain}/missing": "get delete", "/v1/sites/{domain}/sitemap": "put delete",
 		"/v1/sites/{domain}/redirects": "post", "/v1/sites/{domain}/redirects/undo": "post",
-		"/v1/sites/{domain}/check": "post",
+		"/v1/sites/{domain}/check": "post", "/v1/sites/{domain}/missing/table": "get",
 
 		"/v1/kits": "get", "/v1/kits/export": "post", "/v1/kit-uses": "get post", "/v1/kit-uses/{name}": "delete",
 		"/v1/customers": "get", "/v1/customers/tiers": "get", "/v1/customers/limits": "put", "/v1/customers/forget": "post", "/v1/customers/merge": "post", "/v1/customers/key": "get", "/v1/customers/links": "post",
