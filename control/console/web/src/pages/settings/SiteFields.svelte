@@ -5,7 +5,7 @@
 	import Fold from '../../parts/Fold.svelte';
 	import ErrorPage from './ErrorPage.svelte';
 	import PoolFields from './PoolFields.svelte';
-	import { isSecure, serversOf, type SiteForm } from './site';
+	import { hasServers, isSecure, serversOf, type SiteForm } from './site';
 	import { siteWords as w } from './siteWords';
 
 	/** The fields that put a domain in front of a website. */
@@ -67,7 +67,7 @@
 				error={fieldError(error, 'origin_ca')}
 			/>
 		{/if}
-		{#if site.origin.trim()}
+		{#if hasServers(site)}
 			<div class="folds">
 				<Fold title={w().pools} summary={w().serverCount(serversOf(site).length)} bind:open={showsPools}>
 					<PoolFields bind:site {error} />

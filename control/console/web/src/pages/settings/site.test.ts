@@ -23,12 +23,14 @@ const fields = {
 const form = siteFormOf({ name: 'shop.example', revision: '1.1', ...fields } as Domain);
 
 const plain = siteFieldsOf({ ...form, origin: 'http://origin.example' });
-const removed = siteFieldsOf({ ...form, origin: ' ' });
+const retired = siteFieldsOf({ ...form, origin: ' ' });
+const removed = siteFieldsOf({ ...form, origin: ' ', others: '', paths: [] });
 
 for (const [what, got, want] of [
 	['an untouched form', siteFieldsOf(form), fields],
 	['the certificate of a plain origin', [plain.origin_name, plain.origin_ca], ['', '']],
 	['the settings of no origin', [removed.origin_timeout_seconds, removed.short_link_habits], [0, false]],
+	['a retired first server', [retired.origins, retired.error_page], [['http://10.0.0.6'], fields.error_page]],
 	['its servers', [removed.origins, removed.origin_paths, removed.error_page], [[], [], '']],
 	['what needs no origin', [removed.https_only, removed.redirect_to], [true, fields.redirect_to]],
 	['seconds that are not a number', siteFieldsOf({ ...form, seconds: '1m' }).origin_timeout_seconds, -1],

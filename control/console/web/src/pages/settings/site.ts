@@ -61,11 +61,12 @@ function pathFormOf({ path, origins, host = '', health = '' }: NonNullable<Domai
 
 const itemsOf = (text: string): string[] => text.match(/[^\s,，、]+/g) ?? [];
 
-/** The URLs of all servers. Without the first there are none. */
+/** The URLs of all servers. Whoever empties the first retires only that one. */
 export function serversOf(form: SiteForm): string[] {
-	const texts = [form.origin, form.others, ...form.paths.map((pool) => pool.origins)];
-	return form.origin.trim() ? texts.flatMap(itemsOf) : [];
+	return [form.origin, form.others, ...form.paths.map((pool) => pool.origins)].flatMap(itemsOf);
 }
+
+export const hasServers = (form: SiteForm): boolean => serversOf(form).length > 0;
 
 /** Whether any server is reached over TLS, so that its certificate matters. */
 export const isSecure = (form: SiteForm): boolean => serversOf(form).some((url) => /^https:/i.test(url));
@@ -73,7 +74,7 @@ export const isSecure = (form: SiteForm): boolean => serversOf(form).some((url) 
 /** The domain's fields. What the form hides is sent empty, because the API keeps what is not named. */
 export function siteFieldsOf(form: SiteForm) {
 	return {
-		...originFieldsOf(form.origin.trim() ? form : siteFormOf(null)),
+		...originFieldsOf(hasServers(form) ? form : siteFormOf(null)),
 		headers: Object.fromEntries(linesOf(form.headers).map(headerOf)),
 		https_only: form.httpsOnly,
 		redirect_to: form.redirectTo.trim(),
