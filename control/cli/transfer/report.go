@@ -79,9 +79,17 @@ func (m *importing) finish(ctx context.Context, job *client.ImportJob, err error
 		m.Say("%s was modified in the meantime; import it again to include new rows", m.name)
 	}
 	if job.Failed > 0 {
-		return fmt.Errorf("%s failed; correct them and import the file again: rows that are already imported will not change", output.Count(job.Failed, "row"))
+		return fmt.Errorf("%s failed; %s", output.Count(job.Failed, "row"), adviceAfter(job))
 	}
 	return nil
+}
+
+// adviceAfter says how to go on after rows have failed. A file's rules are one filter, which only an update replaces.
+func adviceAfter(job *client.ImportJob) string {
+	if len(job.RuleSets) > 0 {
+		return "correct them and import the file again, with --on-conflict update, which replaces its rules"
+	}
+	return "correct them and import the file again: rows that are already imported will not change"
 }
 
 // isStopped reports whether an import started but ended early.

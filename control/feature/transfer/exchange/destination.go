@@ -54,7 +54,9 @@ func (r *Reader) setSite(l *link.Link) error {
 }
 
 func refuseRelative(field, path string) error {
-	return link.Refuse(field, path, "is relative", "specify the site that it belongs to, such as site=https://www.example.com")
+	return link.Refuse(field, path, "is relative",
+		"specify the site that it belongs to, such as site=https://www.example.com, "+
+			"or import into a domain that has an origin")
 }
 
 func (r *Reader) isSite(domain link.Domain) bool {

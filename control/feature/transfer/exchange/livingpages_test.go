@@ -127,3 +127,11 @@ func TestTooManyHandlesHoldBackTheirRedirects(t *testing.T) {
 		t.Errorf("%v, %v", moved.rows, err)
 	}
 }
+
+func TestStatusOfAMapIsNamed(t *testing.T) {
+	t.Parallel()
+	moved, err := move(t, "nginx.conf", "map $uri $to { /a /c; }\nserver { if ($to) { return 301 $to; } }")
+	if err != nil || !strings.Contains(said(moved.rows[1]), "default status and not with this one") {
+		t.Errorf("%v, %v", moved.rows, err)
+	}
+}

@@ -11,6 +11,9 @@ import (
 	"suodi/control/protocol/link"
 )
 
+const isRelative = "is relative; specify the site that it belongs to, such as site=https://www.example.com, " +
+	"or import into a domain that has an origin"
+
 // Rules and rows must do here what they do on the server that they come from.
 func TestMovingIn(t *testing.T) {
 	t.Parallel()
@@ -28,7 +31,7 @@ func TestMovingIn(t *testing.T) {
 			"1 /app/* https://example.org/#/%s link_wins 301 -url", "2 /b https://example.org/%23b link_wins 302 -url",
 		}},
 		// All paths to one address.
-		{"_redirects", "/old/* /new", []string{`1 ! url "/new" is relative; specify the site that it belongs to, such as site=https://www.example.com fixed`}},
+		{"_redirects", "/old/* /new", []string{`1 ! url "/new" ` + isRelative + " fixed"}},
 		{".htaccess", "RedirectMatch 301 ^/blog/.*$ https://example.org/", []string{"1 /blog/* https://example.org/ append 301 fixed"}},
 		{"list.csv", "go.example.com/old/,https://example.org/new/,301,FALSE,FALSE,TRUE", []string{"1 go.example.com/old https://example.org/new/ 301 fixed"}},
 		{".htaccess", `RewriteRule ^blog(/.*)?$ https://blog.example.org$1 [R]
@@ -42,7 +45,7 @@ RewriteRule ^b(/.*)?$ https://example.org/?p=$1 [R]`, []string{
 		{".htaccess", "RewriteRule ^Flyer$ https://example.org/flyer [R=301,NC]", []string{"1 /Flyer https://example.org/flyer link_wins 301 -NC"}},
 		{".htaccess", `RewriteRule ^report$ https://example.org/my\ report.pdf [R]`, []string{"1 /report https://example.org/my%20report.pdf link_wins 302"}},
 		{".htaccess", "RewriteBase /shop\nRewriteRule ^rel$ new.html [R]\nRewriteRule ^page$ page.php", []string{
-			`2 ! url "/shop/new.html" is relative; specify the site that it belongs to, such as site=https://www.example.com`,
+			`2 ! url "/shop/new.html" ` + isRelative,
 			"3 ! rewrites to a file on the site instead of redirecting",
 		}},
 		// The first rule that fits applies.

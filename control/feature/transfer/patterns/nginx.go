@@ -157,7 +157,11 @@ func (r *nginxRule) enterIf(words []string) error {
 	words = strings.Split(strings.TrimSuffix(strings.TrimPrefix(text, "\n"), "\n"), "\n")
 	switch len(words) {
 	case 1:
-		return r.compare(words[0], "~", ".")
+		err := r.compare(words[0], "~", ".")
+		if err != nil && !nginxOwnVariable.MatchString(words[0]) {
+			return errMapUse(words[0])
+		}
+		return err
 	case 2:
 		operator, isNegated := strings.CutPrefix(words[0], "!")
 		isOfPath := words[1] == "$request_filename" || words[1] == "$document_root$uri"
@@ -168,6 +172,16 @@ func (r *nginxRule) enterIf(words []string) error {
 		return r.compare(words[0], words[1], words[2])
 	}
 	return errCondition(strings.Join(words, " "))
+}
+
+// nginxOwnVariable matches the variables that nginx fills from a request, and so no map does.
+var nginxOwnVariable = regexp.MustCompile(
+	`^\$(?:(?:http|cookie|arg|request|remote|ssl|server)_|(?:https|scheme|is_args|invalid_referer)$)`)
+
+// errMapUse is for the line that redirects by a map, whose entries are read long before it.
+func errMapUse(variable string) error {
+	return fmt.Errorf("uses %.60s, whose entries, if it is a map, become links with the domain's default status and "+
+		"not with this one; for 301, set that default before you import them", variable)
 }
 
 func errCondition(condition string) error {
