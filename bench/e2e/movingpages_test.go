@@ -21,7 +21,9 @@ var (
 	folders = []string{
 		"/shop", "/shop/cart", "/shop/cart/old", "/blog", "/blog/sale", "/img", "/events", "/.hidden",
 	}
-	leaves      = []string{"", "/", "s", "/tea", "/12", "/a.html", "/b.html", "/a.php", "/b.php", "/logo.png", "/ginger"}
+	leaves = []string{
+		"", "/", "s", "/tea", "/12", "/a.html", "/b.html", "/a.php", "/b.php", "/logo.png", "/ginger",
+	}
 	livingPages = []string{
 		frontPage, "/shop/a.html", "/shop/cart/a.php", "/shop/cart/tea", "/blog/a.php", "/blog/sale/a.html", "/blog/12",
 		"/img/logo.png", "/events/ginger", "/.hidden/a.html", "/robots.txt",
@@ -161,7 +163,8 @@ func (r ruleMaker) siteWithPages(number int, origin string) oldSite {
 func (r ruleMaker) words() string {
 	var words []string
 	for range 30 + r.IntN(60) {
-		words = append(words, r.of("sen", "oo", "dar", "ma", "roi")+r.of("cha", "long", "jee", "bos")+fmt.Sprint(r.IntN(99)))
+		word := r.of("sen", "oo", "dar", "ma", "roi") + r.of("cha", "long", "jee", "bos")
+		words = append(words, word+fmt.Sprint(r.IntN(99)))
 	}
 	return "(" + strings.Join(append(words, "ginger"), "|") + ")"
 }
@@ -215,7 +218,8 @@ const servesFiles = "try_files $uri =404;"
 func (r ruleMaker) nginxAmongPages(to string, number int) (text, place string) {
 	pattern, rest := r.pathPattern()
 	if r.IntN(7) == 0 {
-		return "rewrite " + pattern + " " + r.of(to+rest+" permanent", to+rest+" permanent", frontPage+" last") + ";", ""
+		replacement := r.of(to+rest+" permanent", to+rest+" permanent", frontPage+" last")
+		return "rewrite " + pattern + " " + replacement + ";", ""
 	}
 	place = r.of(append([]string{""}, folders...)...) + r.of("/", "/", "")
 	if place == "" {

@@ -100,7 +100,7 @@ const (
 
 	followedVersion = 9 // rights hold for the links that one overrides or leads to; imported rules name their domain
 	DigestVersion   = 9 // a sum of all writes is stored, by which nodes compare their states
-	poolsVersion    = 9 // sites have pools of servers and error pages; domains may be for HTTPS only, or lead to another
+	poolsVersion    = 9 // sites have pools and error pages; domains may be for HTTPS only, or lead to another
 
 	SiteRulesVersion = 9 // rules may wait for the origin's answer, and merge slashes
 )
