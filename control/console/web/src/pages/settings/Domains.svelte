@@ -59,7 +59,9 @@
 				{host(domain)} · {zoneName(domain.time_zone)}{domain.page_name ? ` · ${domain.page_name}` : ''}
 			</p>
 			{#if domain.origin}<p class="second">
-					<a class="touch" href={sitePath(domain.name)}>{w().domains.origin((domain.origins ?? [domain.origin]).join(', '))}</a>
+					<a class="touch" href={sitePath(domain.name)}>
+						{w().domains.origin((domain.origins ?? [domain.origin]).join(', '))}
+					</a>
 				</p>{/if}
 			{#if domain.redirect_to}<p class="second">{w().domains.redirects(domain.redirect_to)}</p>{/if}
 		</div>
