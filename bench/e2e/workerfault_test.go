@@ -178,7 +178,7 @@ const { encode } = TextEncoder.prototype;
 const { setBigUint64 } = DataView.prototype;
 let breaks = false;
 TextEncoder.prototype.encode = function (text) {
-	breaks = text.startsWith('\nGET\n') && text.includes('?break');
+	breaks = text.startsWith('p\nGET\n') && text.includes('?break');
 	return encode.call(this, text);
 };
 DataView.prototype.setBigUint64 = function (...parameters) {
