@@ -291,7 +291,8 @@ func frontSite(p *page) {
 	p.holds("site-" + p.name)
 	p.fill(headers, "X-Frame-Options: DENY")
 	p.press("Save|保存")
-	p.press("In front of https://127.0.0.1:1|源站 https://127.0.0.1:1")
+	const servers = "https://127.0.0.1:1, http://127.0.0.1:2"
+	p.press("In front of " + servers + "|源站 " + servers)
 	p.await("the site's servers", `/:1.*:2.*\/blog.*:3/s.test(document.querySelector('main').textContent)`)
 	p.press("Edit the domain|修改域名设置")
 	p.await(
@@ -299,12 +300,15 @@ func frontSite(p *page) {
 		`[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`,
 	)
 	p.await("the apps", `[...document.querySelectorAll('dialog[open] input')].some((e) => e.value === 'tel, weixin')`)
+	p.press("More servers and paths|更多服务器和路径")
+	p.press("Remove this path|删除这个路径")
+	p.fill("Further servers|其他服务器", " ")
 	p.fill(origin, " ")
 	p.fill(headers, " ")
 	p.press("Save|保存")
 	p.await(
 		"the origin is gone",
-		`!document.querySelector('dialog[open]') && !document.body.innerText.includes('127.0.0.1:1\n')`,
+		`!document.querySelector('dialog[open]') && !/127\.0\.0\.1:[12]\b/.test(document.body.innerText)`,
 	)
 }
 
