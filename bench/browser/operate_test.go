@@ -300,7 +300,7 @@ func frontSite(p *page) {
 		`[...document.querySelectorAll('dialog[open] textarea')].some((e) => e.value === 'X-Frame-Options: DENY')`,
 	)
 	p.await("the apps", `[...document.querySelectorAll('dialog[open] input')].some((e) => e.value === 'tel, weixin')`)
-	p.press("More servers and paths|更多服务器和路径")
+	p.press("More servers and paths 3 servers|更多服务器和路径 3 台")
 	p.press("Remove this path|删除这个路径")
 	p.fill("Further servers|其他服务器", " ")
 	p.fill(origin, " ")
